@@ -6,7 +6,7 @@
  * Every other refusal is an error with status 409 (conflict with the current state) or 422 (invalid input), listed in `data.refusals`.
  */
 
-import { didYouMean, type Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, didYouMean, type Refusal } from "@bulkhead/core/fleet";
 import { authStepRefusals, grantText, may, type Permission, refuseRole } from "@bulkhead/core/people";
 import { initTRPC, TRPCError } from "@trpc/server";
 import type { ApiContext, Caller } from "./context.ts";
@@ -116,14 +116,11 @@ function signedIn(actor: Caller | null): Caller {
 }
 
 function changedRole(caller: Caller): Refusal {
-  return {
-    rule: "B-role",
-    severity: "error",
-    objects: [],
+  return createRefusal("B-role", [], {
     message: `Your role is now ${grantText(caller)}`,
     reason: "This stream was opened with a different role.",
     cure: "Reconnect.",
-  };
+  });
 }
 
 /** Without this check, a stream could stay open for days after its reader's access was revoked or changed. */

@@ -1,29 +1,27 @@
 /** Refusals that core cannot produce: a bad signature, an unreadable policy, or a policy that failed to apply. */
-import type { Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
 
 export function signatureRefusal(node: string, problem: string): Refusal {
-  return {
-    rule: "B-bundle-signature",
-    severity: "error",
-    objects: [{ kind: "node", name: node }],
+  return createRefusal("B-bundle-signature", [["node", node]], {
     message: `Node ${node} received a bundle that its controller did not sign`,
     reason: problem,
     cure: "Get the bundle from the controller that the node is enrolled with. If the controller has a new key, enroll the node again.",
-  };
+  });
 }
 
 export function applyRefusal(payload: { node: string; generation: number }, problem: string): Refusal {
-  return {
-    rule: "B-bundle-apply",
-    severity: "error",
-    objects: [
-      { kind: "node", name: payload.node },
-      { kind: "bundle", name: String(payload.generation) },
+  return createRefusal(
+    "B-bundle-apply",
+    [
+      ["node", payload.node],
+      ["bundle", String(payload.generation)],
     ],
-    message: `Node ${payload.node} could not apply bundle ${payload.generation}`,
-    reason: problem,
-    cure: `Fix the problem on ${payload.node}, then apply again. The node keeps retrying its last good policy.`,
-  };
+    {
+      message: `Node ${payload.node} could not apply bundle ${payload.generation}`,
+      reason: problem,
+      cure: `Fix the problem on ${payload.node}, then apply again. The node keeps retrying its last good policy.`,
+    },
+  );
 }
 
 /** The bundle is signed but cannot be parsed: a newer controller may use fields that this agent does not know. */

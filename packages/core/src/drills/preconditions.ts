@@ -1,6 +1,6 @@
 /** The requirements of a drill beyond the safety check. */
 import { type Cure, cureBy, showProblems } from "../fixes/fix.ts";
-import { type Refusal, serviceId } from "../fleet/index.ts";
+import { createRefusal, type Refusal, serviceId } from "../fleet/index.ts";
 import { faultsOf, unprotectedText } from "../patching/faults.ts";
 import { groupsOn, type Machine, type PatchFleet, pairsOf } from "../patching/fleet.ts";
 
@@ -43,12 +43,9 @@ function groupAtLimit(fleet: PatchFleet, machine: Machine): string | undefined {
 
 export function notReady(name: string, reason: string, cure: string | Cure): Refusal {
   const message = `${name} is not ready for a drill`;
-  return {
-    rule: "B-drill",
-    severity: "error",
-    objects: [],
+  return createRefusal("B-drill", [], {
     message,
     reason,
     ...(typeof cure === "string" ? { cure } : cure),
-  };
+  });
 }

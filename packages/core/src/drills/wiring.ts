@@ -1,5 +1,6 @@
 /** Decides, without switching anything, whether a pair's fence devices point at the right machines. */
 import type { Refusal } from "../fleet/index.ts";
+import { createRefusal } from "../fleet/refusals/create.ts";
 import type { FenceWiring } from "../mscs/index.ts";
 
 export interface WiringVerdict {
@@ -43,13 +44,10 @@ function namedIn(label: string, nodes: string[]): string | null {
 }
 
 function swapped({ pair, node, peer, wrong }: Record<"pair" | "node" | "peer" | "wrong", string>): Refusal {
-  return {
-    rule: "B-fence-swapped",
-    severity: "error",
-    objects: [{ kind: "mscs-cluster", name: pair }],
+  return createRefusal("B-fence-swapped", [["mscs-cluster", pair]], {
     about: [node],
     message: `Fencing ${node} would reset ${peer}`,
     reason: `A fence device of ${node} points at "${wrong}".`,
     cure: `Correct the addresses or plugs in the fencing of ${pair}. If only a label on the device is wrong, correct that.`,
-  };
+  });
 }

@@ -23,6 +23,7 @@ export * from "./network/server-address.ts";
 export type * from "./offered-policy.ts";
 export * from "./platform.ts";
 export * from "./records.ts";
+export * from "./refusals/create.ts";
 export type * from "./refusals/refusal.ts";
 export * from "./refusals/refusal-codes.ts";
 export * from "./refusals/refusal-text.ts";

@@ -1,7 +1,7 @@
 /** The plan of a patch run: which machines, in which order, what happens to each, and what speaks against it. */
 
 import { cureBy } from "../fixes/fix.ts";
-import { formatList, type Refusal, type RefusalText, serviceList } from "../fleet/index.ts";
+import { createRefusal, formatList, type Refusal, type RefusalText, serviceList } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
 import { reindexText } from "../mscs/index.ts";
 import { canDrain, groupsOn, lossesOf, type Machine, type PatchFleet, pairsOf } from "./fleet.ts";
@@ -98,7 +98,7 @@ export function planPatch(request: PatchRequest, facts: PlanFacts): PatchPlan {
     },
     work: workText(request),
     machines: plannedMachines(fleet, machines, request),
-    refusals: invalid ? [{ rule: "B-patch-request", severity: "error", objects: [], ...invalid }] : refusals,
+    refusals: invalid ? [createRefusal("B-patch-request", [], invalid)] : refusals,
   };
 }
 
@@ -155,27 +155,21 @@ function invalidRequest(
 /** Maintenance uses only commands that every agent has. */
 export function refuseAgent({ update }: PatchSettings, { name, canPatch }: Machine): Refusal | null {
   if (canPatch || update === "manual") return null;
-  return {
-    rule: "B-patch-node",
-    severity: "error",
-    objects: [{ kind: "node", name }],
+  return createRefusal("B-patch-node", [["node", name]], {
     message: `The agent on ${name} is too old for patch runs`,
     reason: "Agents before 0.3 cannot update or reboot their machine.",
     ...cureBy("Update the agent first", { kind: "updateAgent", node: name }),
-  };
+  });
 }
 
 function refuseOverlap(others: readonly OtherRun[], { name }: Machine): Refusal | null {
   const other = others.find(({ machines }) => machines.includes(name));
   if (!other) return null;
-  return {
-    rule: "B-busy",
-    severity: "error",
-    objects: [{ kind: "node", name }],
+  return createRefusal("B-busy", [["node", name]], {
     message: `${name} is already part of ${other.label}`,
     reason: `That job may last until ${zonedTime(other.endAt, "UTC")}.`,
     cure: "Wait for it to finish, or cancel it: bulkhead jobs",
-  };
+  });
 }
 
 export function workText({ update, script, reboot }: PatchSettings): string {

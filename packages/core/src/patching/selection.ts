@@ -1,5 +1,5 @@
 /** Which machines a request means, and whether they are still the ones that the admin reviewed. */
-import { findName, isSameJson, type Refusal } from "../fleet/index.ts";
+import { createRefusal, findName, isSameJson, type Refusal } from "../fleet/index.ts";
 import { nodePrefix, type PatchRequest, type ReviewedMachine } from "./request.ts";
 
 /** A pair includes its witness. A name of both a cluster and a node means the cluster, except in maintenance and in a plan's request. */
@@ -39,12 +39,9 @@ export function refuseChanged({ reviewed }: PatchRequest, machine: ReviewedMachi
   const before = reviewed?.find(({ name }) => name === machine.name);
   const reason = before && changeSince(before, machine);
   if (!reason) return null;
-  return {
-    rule: "B-stale-plan",
-    severity: "error",
-    objects: [{ kind: "node", name: machine.name }],
+  return createRefusal("B-stale-plan", [["node", machine.name]], {
     message: `${machine.name} has changed since the plan was shown`,
     reason,
     cure: "Review a new plan.",
-  };
+  });
 }

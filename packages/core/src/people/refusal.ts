@@ -1,4 +1,6 @@
 /** Messages for actions that a role does not allow. The API returns them, and the console shows them on disabled controls. */
+
+import { createRefusal } from "../fleet/refusals/create.ts";
 import type { Refusal } from "../fleet/refusals/refusal.ts";
 import { allows, clustersText, type Grant, grantText } from "./grant.ts";
 import { may, type Permission, permissions, type RoleId, roleIds } from "./roles.ts";
@@ -24,25 +26,19 @@ export function refuseRole(
   if (owes === "factor") return authStepRefusals.factor;
   if (allows(grant, permission) && (clusters === null || reach === "own")) return null;
   if (may(role, permission)) return outOfScope(grant, "This action applies to the whole fleet");
-  return {
-    rule: "B-role",
-    severity: "error",
-    objects: [],
+  return createRefusal("B-role", [], {
     message: `The role "${role}" is not allowed to ${permissions[permission]}`,
     reason: `This requires the "${permission}" permission, which these roles have: ${rolesWith(permission).join(", ")}.`,
     cure: "Ask a colleague with one of these roles, or ask an admin to change your role.",
-  };
+  });
 }
 
 export function outOfScope(grant: Pick<Grant, "clusters">, message: string): Refusal {
-  return {
-    rule: "B-role-limit",
-    severity: "error",
-    objects: [],
+  return createRefusal("B-role-limit", [], {
     message,
     reason: `Your role is limited to ${clustersText(grant)}.`,
     cure: "Ask a fleet-wide admin to do it, or to extend your role.",
-  };
+  });
 }
 
 const rolesWith = (permission: Permission): RoleId[] => roleIds.filter((id) => may(id, permission));

@@ -1,12 +1,12 @@
 /** Constructors for refusals and warnings. The checks supply the text. */
 import type { ObjectRef, PlanCode, Refusal, RefusalText } from "../fleet/index.ts";
+import { createRefusal, type Objects } from "../fleet/refusals/create.ts";
 
-/** The `[kind, name]` of each object that a refusal refers to. */
-export type Objects = [ObjectRef["kind"], string][];
+export type { Objects };
 
 /** Creates a refusal that blocks the plan. */
 export function refusal(rule: PlanCode, objects: Objects, words: RefusalText): Refusal {
-  return { rule, severity: "error", objects: objects.map(([kind, name]) => ({ kind, name })), ...words };
+  return createRefusal(rule, objects, words);
 }
 
 /** Creates a warning, which is shown with the plan but does not block it. */

@@ -1,6 +1,6 @@
 /** The systemd unit behind a port rule: where it fails, and how to repair it. */
 import { type Fix, fixWith } from "../fixes/fix.ts";
-import { formatList, fullUnitName, type Refusal } from "../fleet/index.ts";
+import { createRefusal, formatList, fullUnitName, type Refusal } from "../fleet/index.ts";
 import type { PortRule, WlbsPolicy } from "../wlbs/types.ts";
 import { type HostEvidence, judgeHost } from "./host.ts";
 import { servingNodesOf } from "./nodes.ts";
@@ -62,24 +62,18 @@ export function refuseRestart(
   { cluster, unit, confirm }: { cluster: string; unit: string; confirm: boolean },
 ): Refusal | null {
   if (targets.length === 0)
-    return {
-      rule: "B-restart-unit",
-      severity: "error",
-      objects: [{ kind: "wlbs-cluster", name: cluster }],
+    return createRefusal("B-restart-unit", [["wlbs-cluster", cluster]], {
       message: `${unit} is not failing on any host of ${cluster}`,
       reason: "Without a host's name, only failing units are restarted.",
       cure: "If you want to restart it anyway, name one host.",
-    };
+    });
   const busy = targets.find(
     ({ failures, serving, isUnknown }) => failures.length === 0 && (serving.length > 0 || isUnknown),
   );
   if (!busy || confirm) return null;
-  return {
-    rule: "B-confirm",
-    severity: "error",
-    objects: [{ kind: "wlbs-host", name: busy.node }],
+  return createRefusal("B-confirm", [["wlbs-host", busy.node]], {
     message: `${unit} ${busy.serving.length > 0 ? `is serving ${formatList(busy.serving)}` : "may have clients"} on ${busy.node}`,
     reason: "A restart closes its connections.",
     cure: `Drain ${busy.node} first, or confirm.`,
-  };
+  });
 }

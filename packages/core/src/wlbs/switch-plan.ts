@@ -1,6 +1,6 @@
 /** Plans the handover of a cluster's virtual IPs from keepalived, or back to it. */
 import { cureWith } from "../fixes/fix.ts";
-import { formatList, type Refusal, type RefusalText, serviceId } from "../fleet/index.ts";
+import { createRefusal, formatList, type Refusal, type RefusalText, serviceId } from "../fleet/index.ts";
 import { probeResult } from "../probes/probed.ts";
 import { type KeepalivedMachine, type KeepalivedUse, keepalivedUse } from "./keepalived.ts";
 import { addressesOf } from "./rule-traffic.ts";
@@ -84,12 +84,7 @@ export function planSwitch(facts: SwitchFacts, request: SwitchRequest): SwitchPl
 }
 
 export function switchRefusal(cluster: string, words: RefusalText): Refusal {
-  return {
-    rule: "B-switch",
-    severity: "error",
-    objects: [{ kind: "wlbs-cluster", name: cluster }],
-    ...words,
-  };
+  return createRefusal("B-switch", [["wlbs-cluster", cluster]], words);
 }
 
 function obstacleOf(cluster: string, { node, obstacle, hostState }: Member): RefusalText[] {

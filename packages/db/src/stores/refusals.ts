@@ -1,36 +1,27 @@
 /** Refusals raised by the stores. Those raised by database constraints are in `../refusals.ts`. */
-import type { Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
 
 export function unknownNode(name: string): Refusal {
-  return {
-    rule: "B-unknown-node",
-    severity: "error",
-    objects: [{ kind: "node", name }],
+  return createRefusal("B-unknown-node", [["node", name]], {
     message: `There is no enrolled node ${name}`,
     reason: "It was never enrolled, or it has been revoked.",
     cure: "Check the name in the node list.",
-  };
+  });
 }
 
 export function nodeInUse(name: string, place: string): Refusal {
-  return {
-    rule: "B-node-in-use",
-    severity: "error",
-    objects: [{ kind: "node", name }],
+  return createRefusal("B-node-in-use", [["node", name]], {
     message: `Node ${name} is ${place}`,
     reason: "If it were revoked now, the fleet file would refer to a machine that does not exist.",
     cure: `Remove ${name} from the fleet file, apply the change, then revoke it.`,
-  };
+  });
 }
 
 export function stalePlan(planId: string): Refusal {
-  return {
-    rule: "B-stale-plan",
-    severity: "error",
-    objects: [{ kind: "deployment", name: planId }],
+  return createRefusal("B-stale-plan", [["deployment", planId]], {
     message: "The fleet has changed since this plan was created",
     reason:
       "Another plan was applied in the meantime, and a plan is valid only for the state it was based on.",
     cure: "Create a new plan, review its changes, and apply it.",
-  };
+  });
 }

@@ -1,10 +1,10 @@
 /** Enrollment refusals. It is safe to reveal a token's state to a client that has the complete token. */
-import type { Refusal, RefusalText } from "@bulkhead/core/fleet";
+import { createRefusal, type Refusal, type RefusalCode, type RefusalText } from "@bulkhead/core/fleet";
 import { utcTime } from "@bulkhead/core/format";
 
-function refusal(rule: string, node: string | null, text: RefusalText): Refusal {
+function refusal(rule: RefusalCode, node: string | null, text: RefusalText): Refusal {
   const object = node === null ? ({ kind: "fleet", name: "enrolment" } as const) : nodeObject(node);
-  return { rule, severity: "error", objects: [object], ...text };
+  return createRefusal(rule, [object], text);
 }
 
 function nodeObject(name: string) {
@@ -89,14 +89,11 @@ export function nameInUse(node: string): Refusal {
 }
 
 export function sameMachine(wanted: string, existing: string): Refusal {
-  return {
-    rule: "R2",
-    severity: "error",
-    objects: [nodeObject(wanted), nodeObject(existing)],
+  return createRefusal("R2", [nodeObject(wanted), nodeObject(existing)], {
     message: `${wanted} and ${existing} are the same machine`,
     reason: "A machine can be only one node. With two names, it could be given both services.",
     cure: `Keep using it as ${existing}. If that name is in no cluster, you can revoke it and enroll again. A cloned machine needs its own machine ID (rm -f /etc/machine-id /var/lib/dbus/machine-id; systemd-machine-id-setup).`,
-  };
+  });
 }
 
 export function nameTaken(node: string): Refusal {

@@ -1,15 +1,10 @@
 /** Refusals from planning and applying, other than the placement rules. */
 import type { RevertedChanges } from "@bulkhead/api";
-import { formatList, type Refusal, type RefusalText } from "@bulkhead/core/fleet";
+import { createRefusal, formatList, type Refusal } from "@bulkhead/core/fleet";
 import { shortHash, utcTime } from "@bulkhead/core/format";
 
-function deploymentRefusal(name: string, words: RefusalText & Pick<Refusal, "rule">): Refusal {
-  return { ...words, severity: "error", objects: [{ kind: "deployment", name }] };
-}
-
 export function planUnknown(planId: string): Refusal {
-  return deploymentRefusal(planId, {
-    rule: "B-plan-unknown",
+  return createRefusal("B-plan-unknown", [["deployment", planId]], {
     message: `Plan ${planId} does not exist`,
     reason: "Only a stored plan can be applied, so that the deployment matches what was reviewed.",
     cure: "Create a plan from the fleet file and apply it.",
@@ -17,8 +12,7 @@ export function planUnknown(planId: string): Refusal {
 }
 
 export function planHashDiffers(planId: string): Refusal {
-  return deploymentRefusal(planId, {
-    rule: "B-plan-hash",
+  return createRefusal("B-plan-hash", [["deployment", planId]], {
     message: `The hash does not match plan ${planId}`,
     reason: "The hash ensures that the plan you apply is the one you reviewed.",
     cure: "Open the plan again, review its changes, and apply it with the hash shown there.",
@@ -26,8 +20,7 @@ export function planHashDiffers(planId: string): Refusal {
 }
 
 export function planUnreadable(planId: string): Refusal {
-  return deploymentRefusal(planId, {
-    rule: "B-plan-unreadable",
+  return createRefusal("B-plan-unreadable", [["deployment", planId]], {
     message: `Plan ${planId} was created from a fleet file that could not be parsed`,
     reason: "There is nothing to apply without a valid fleet file.",
     cure: "Fix the errors listed in the plan, then plan again.",
@@ -35,8 +28,7 @@ export function planUnreadable(planId: string): Refusal {
 }
 
 export function planStale(planId: string, what: string): Refusal {
-  return deploymentRefusal(planId, {
-    rule: "B-stale-plan",
+  return createRefusal("B-stale-plan", [["deployment", planId]], {
     message: `Plan ${planId} is out of date: ${what}`,
     reason:
       "A plan applies only to the state it was based on, so that admins don't overwrite each other's changes.",
@@ -45,8 +37,7 @@ export function planStale(planId: string, what: string): Refusal {
 }
 
 export function ambiguousId(prefix: string): Refusal {
-  return deploymentRefusal(prefix, {
-    rule: "B-deployment-id",
+  return createRefusal("B-deployment-id", [["deployment", prefix]], {
     message: `More than one deployment ID starts with ${prefix}`,
     reason: "A shortened ID must identify one deployment.",
     cure: "Enter more of the ID.",
@@ -54,8 +45,7 @@ export function ambiguousId(prefix: string): Refusal {
 }
 
 export function cannotUndo(id: string, why: Pick<Refusal, "reason" | "cure">): Refusal {
-  return deploymentRefusal(id, {
-    rule: "B-undo",
+  return createRefusal("B-undo", [["deployment", id]], {
     message: `Deployment ${shortHash(id)} cannot be undone`,
     ...why,
   });
@@ -77,14 +67,11 @@ export function retryWarning(nodes: readonly string[]): Refusal {
 }
 
 export function behindStoppedRollout(node: string, behind: readonly string[]): Refusal {
-  return {
-    rule: "B-stopped",
-    severity: "error",
-    objects: nodeRefs([node]),
+  return createRefusal("B-stopped", nodeRefs([node]), {
     message: `${node} cannot get a new policy, because a deployment stopped before it reached ${formatList(behind)}`,
     reason: "A new policy would contain the stopped change.",
     cure: "Fix the cause or undo the change, then apply the fleet file.",
-  };
+  });
 }
 
 /** Only a warning, so that scripts whose file is the source of truth keep working and log it. */
@@ -100,13 +87,11 @@ export function revertWarning({ places, by, at }: RevertedChanges): Refusal {
 }
 
 export function notInFile(missing: readonly string[], known: readonly string[]): Refusal {
-  return {
-    rule: "B-only",
-    severity: "error",
-    objects: missing.map((name) => ({ kind: "fleet", name })),
+  const objects = missing.map((name) => ({ kind: "fleet" as const, name }));
+  return createRefusal("B-only", objects, {
     message: `The file has no cluster or pair ${formatList(missing)}`,
     reason:
       "With --only, the named clusters and pairs are taken from the file, and everything else stays as deployed.",
     cure: `The file defines: ${formatList(known) || "nothing"}. To remove a cluster or pair, delete it from the complete fleet file (bulkhead export).`,
-  };
+  });
 }

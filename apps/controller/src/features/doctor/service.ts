@@ -1,7 +1,7 @@
 /** The `doctor` part of the API context. */
 import { type Caller, type DoctorContext, isOwnIncident } from "@bulkhead/api";
 import { judgeReadiness, passedChecks, type Risk, type RiskAcceptance } from "@bulkhead/core/doctor";
-import type { Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
 import { Acceptances } from "./acceptances.ts";
 import { RiskCollector } from "./collector.ts";
 import type { DiskWatch } from "./disk-watch.ts";
@@ -75,13 +75,10 @@ export function doctorService(sources: Sources, disks: DiskWatch): DoctorContext
 }
 
 function refuseProblem({ code, fix, repair }: Risk): Refusal {
-  return {
-    rule: "B-risk",
-    severity: "error",
-    objects: [],
+  return createRefusal("B-risk", [], {
     message: `${code} is a current problem, and cannot be accepted`,
     reason: "The acceptance would also hide the next failure of this kind.",
     cure: fix,
     ...(repair && { repair }),
-  };
+  });
 }

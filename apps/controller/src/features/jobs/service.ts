@@ -2,7 +2,7 @@
 
 import type { Actor, JobStepView, JobView, Services } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
-import type { Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
 import { cureBy } from "@bulkhead/core/problems";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import { eventBy, refusalDetail } from "../../base/audit-events.ts";
@@ -116,17 +116,14 @@ function notRunning(row: JobRow): Refusal {
 
 function cannotCancel({ id }: JobRow, why: Pick<Refusal, "reason" | "cure">): Refusal {
   const message = `Job ${id.slice(0, 8)} cannot be canceled`;
-  return { rule: "B-job-cancel", severity: "error", objects: [], message, ...why };
+  return createRefusal("B-job-cancel", [], { message, ...why });
 }
 
 function notHeld({ id, parentId }: JobRow): Refusal {
-  return {
-    rule: "B-job-resume",
-    severity: "error",
-    objects: [],
+  return createRefusal("B-job-resume", [], {
     message: `Job ${id.slice(0, 8)} cannot be resumed`,
     reason:
       parentId === null ? "It is not held after a restore." : `It is part of job ${parentId.slice(0, 8)}.`,
     ...cureBy("Check its state", { kind: "show", what: "job", name: parentId ?? id }),
-  };
+  });
 }

@@ -1,5 +1,5 @@
 /** Which hosts a key rotation is waiting for, and the messages that explain why. Pure functions. */
-import { formatList, getOwn, type Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, formatList, getOwn, type Refusal } from "@bulkhead/core/fleet";
 import type { Phase, StepProgress } from "./rotation-job.ts";
 
 /** A healthy host responds within a second or two. After this long, it is reported as blocking the rotation. */
@@ -47,14 +47,11 @@ export function rotationRefusal(
 }
 
 export function stillCanceling(cluster: string): Refusal {
-  return {
-    rule: "B-key-rotation",
-    severity: "error",
-    objects: [{ kind: "wlbs-cluster", name: cluster }],
+  return createRefusal("B-key-rotation", [["wlbs-cluster", cluster]], {
     message: `The previous key rotation of ${cluster} is still being canceled`,
     reason: "Its new key has not been discarded yet.",
     cure: "Try again in a moment.",
-  };
+  });
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Tracks cloned machines that share one node identity. Each such node gets one problem that names both machines. */
-import type { Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
 
 /** The details by which an admin can locate a machine. */
 export interface MachineFacts {
@@ -55,14 +55,11 @@ export function cloneRefusal({ node, kept, other }: ClonePair): Refusal {
     kept.machineId === other.machineId
       ? "give it its own machine-id (rm -f /etc/machine-id /var/lib/dbus/machine-id; systemd-machine-id-setup), then "
       : "";
-  return {
-    rule: "B-clone",
-    severity: "error",
-    objects: [{ kind: "node", name: node }],
+  return createRefusal("B-clone", [["node", node]], {
     message: `Two machines claim to be ${node}: ${machineText(kept)} is connected, ${machineText(other)} is refused`,
     reason: "One is a clone of the other, with the same keys and policy, and may be serving its traffic.",
     cure: `On ${other.hostname} at ${other.addresses[0] ?? "its address"}: ${newId}run the install command with a token for a new name. If that is the machine to keep, power off the other one.`,
-  };
+  });
 }
 
 function machineText({ hostname, addresses, machineId }: MachineFacts): string {

@@ -1,5 +1,5 @@
 /** Parses controller addresses of the form `https://host[:port]`. */
-import type { Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
 
 export function readAddresses(texts: readonly string[]): string[] | Refusal {
   const urls: string[] = [];
@@ -13,12 +13,9 @@ export function readAddresses(texts: readonly string[]): string[] | Refusal {
 }
 
 function addressRefusal(text: string): Refusal {
-  return {
-    rule: "B-controller-address",
-    severity: "error",
-    objects: [{ kind: "fleet", name: "fleet" }],
+  return createRefusal("B-controller-address", [["fleet", "fleet"]], {
     message: `${text} is not a valid controller address`,
     reason: "Agents need an http:// or https:// URL with a host name or IP address, and optionally a port.",
     cure: "Use a URL without a path, such as https://bulkhead.example.org or http://192.0.2.10:7700.",
-  };
+  });
 }

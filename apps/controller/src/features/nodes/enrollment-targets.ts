@@ -1,6 +1,6 @@
 /** Decides what an enrollment token does: add a node, re-enroll the same machine, or replace it with another. */
 
-import { findName, type Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, findName, type Refusal } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
 import type { NodeRow } from "@bulkhead/db";
 import type { FleetCache } from "../../base/fleet-cache.ts";
@@ -66,23 +66,17 @@ function machineText(row: NodeRow, { live, fleetCache }: FleetState): string {
 
 export function unknownRefusal(name: string, { nodes }: FleetCache): Refusal {
   const names = nodes.map((node) => node.name).join(", ");
-  return {
-    rule: "B-unknown-node",
-    severity: "error",
-    objects: [{ kind: "node", name }],
+  return createRefusal("B-unknown-node", [["node", name]], {
     message: `There is no enrolled node ${name}`,
     reason: "Only an enrolled node can be replaced.",
     cure: `Enroll it as a new node with "bulkhead nodes token ${name}". Enrolled nodes: ${names || "none"}.`,
-  };
+  });
 }
 
 export function stillOnlineRefusal(row: NodeRow, sight: FleetState): Refusal {
-  return {
-    rule: "B-node-reports",
-    severity: "error",
-    objects: [{ kind: "node", name: row.name }],
+  return createRefusal("B-node-reports", [["node", row.name]], {
     message: `${row.name} is still online, on ${machineText(row, sight)}`,
     reason: "This would replace a machine that is still serving.",
     cure: `If its services can move, drain that machine and power it off first. To replace it while it is running, confirm with --yes. It then keeps serving until the new machine has enrolled.`,
-  };
+  });
 }

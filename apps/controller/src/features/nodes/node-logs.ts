@@ -2,7 +2,7 @@
 
 import type { LogQuery, Missing, NodeLogs } from "@bulkhead/api";
 import { nodeLogs, nodeUnits } from "@bulkhead/core/fields";
-import { fullUnitName, type Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, fullUnitName, type Refusal } from "@bulkhead/core/fleet";
 import { cureBy } from "@bulkhead/core/problems";
 import { type Masker, secretMasker } from "@bulkhead/core/secrets";
 import { type JournalQuery, parseJournalPage } from "@bulkhead/protocol";
@@ -71,12 +71,8 @@ export async function fetchLogs(
 }
 
 function unavailable(name: string, text: Pick<Refusal, "reason" | "cure" | "repair">): Refusal {
-  const objects = [{ kind: "node" as const, name }];
-  return {
-    rule: "B-node-logs",
-    severity: "error",
-    objects,
+  return createRefusal("B-node-logs", [["node", name]], {
     message: `Cannot read the logs of ${name}`,
     ...text,
-  };
+  });
 }

@@ -1,7 +1,7 @@
 /** The `incidents` part of the API context: incidents with their audit events and notifications, and users' responses. */
 import type { Actor, ApiContext, Missing } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
-import type { Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
 import { type Incident, notesPerIncidentMax, summarize, titleOf } from "@bulkhead/core/incidents";
 import type { Db } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
@@ -111,12 +111,9 @@ function unknown(id: string): Missing {
 }
 
 function tooManyNotes(id: string): Refusal {
-  return {
-    rule: "B-incident-notes",
-    severity: "error",
-    objects: [],
+  return createRefusal("B-incident-notes", [], {
     message: `Incident ${id} already has ${notesPerIncidentMax} notes`,
     reason: "Notes are stored and sent with the incident, so their number is limited.",
     cure: "Continue in your ticket system.",
-  };
+  });
 }

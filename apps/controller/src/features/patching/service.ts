@@ -1,7 +1,7 @@
 /** The `patch` part of the API context. */
 
 import type { Actor, Missing, PatchContext, PatchControl } from "@bulkhead/api";
-import { findName, type Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, findName, type Refusal } from "@bulkhead/core/fleet";
 import { type PatchPlan, type PatchRequest, planPatch } from "@bulkhead/core/patching";
 import { cureBy } from "@bulkhead/core/problems";
 import type { JobRow } from "@bulkhead/db";
@@ -68,14 +68,11 @@ async function refuseNode(options: Options, name: string, request: PatchRequest)
   const { outcome, message } = await checkNode(options, name, request);
   if (outcome === "accepted") return [];
   return [
-    {
-      rule: "B-patch-node",
-      severity: "error",
-      objects: [{ kind: "node", name }],
+    createRefusal("B-patch-node", [["node", name]], {
       message: `${name} cannot run the update`,
       reason: message,
       cure: `Fix that on ${name}, or leave it out of the run.`,
-    },
+    }),
   ];
 }
 
@@ -128,13 +125,10 @@ async function control(
   }
   const only = kind === "maintenance" ? "maintenance" : "a patch run";
   return await refuse(db, event, [
-    {
-      rule: "B-patch-state",
-      severity: "error",
-      objects: [],
+    createRefusal("B-patch-state", [], {
       message: `Job ${row.id.slice(0, 8)} cannot be ${done}`,
       reason: row.kind === kind ? "It has ended or was canceled." : `Only ${only} can be ${done}.`,
       ...cureBy("Check its state", { kind: "show", what: "job", name: row.id }),
-    },
+    }),
   ]);
 }

@@ -1,6 +1,6 @@
 /** The `people` part of the API context: accounts and their roles. */
 import type { Actor, Missing, PeopleContext, PersonLink, PersonView } from "@bulkhead/api";
-import type { Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
 import { allows, type Credential, type Grant, grantText, issuerText } from "@bulkhead/core/people";
 import { type PersonRow, sha256, type Tx } from "@bulkhead/db";
 import { eventBy, refusalDetail } from "../../base/audit-events.ts";
@@ -220,25 +220,19 @@ async function changePerson<T>(
 }
 
 function managedByProvider(email: string): Refusal {
-  return {
-    rule: "B-provider-person",
-    severity: "error",
-    objects: [],
+  return createRefusal("B-provider-person", [], {
     message: `${email} uses single sign-on`,
     reason: "The provider manages the password and second factor, and its groups determine the role.",
     cure: "Change it at the provider, or change the group roles under Settings.",
-  };
+  });
 }
 
 function lastAdmin(name: string): Refusal {
-  return {
-    rule: "B-last-admin",
-    severity: "error",
-    objects: [],
+  return createRefusal("B-last-admin", [], {
     message: `${name} is the last admin of the whole fleet with a local password`,
     reason: "Without one, you could be locked out of managing accounts.",
     cure: "Make another person an admin first.",
-  };
+  });
 }
 
 function personNotFound(email: string): Missing {

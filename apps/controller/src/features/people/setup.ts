@@ -1,6 +1,6 @@
 /** One-time links for the initial setup, invitations and password resets. Their tokens are stored hashed. */
 import type { ApiContext } from "@bulkhead/api";
-import type { Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
 import { type Db, sha256 } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import { systemEvent } from "../../base/audit-events.ts";
@@ -144,13 +144,10 @@ async function linkAction(
 }
 
 function refusedLink(email: string): Refusal {
-  return {
-    rule: "B-setup-token",
-    severity: "error",
-    objects: [{ kind: "fleet", name: email }],
+  return createRefusal("B-setup-token", [["fleet", email]], {
     message: "The link is not valid",
     reason:
       "Each link works once, expires, and can be revoked. The initial setup link works until the controller restarts.",
     cure: "Sign in if you have an account. Otherwise ask an admin for a new link. If there is no admin yet, restart the controller and open the link that it prints.",
-  };
+  });
 }

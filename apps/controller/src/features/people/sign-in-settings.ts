@@ -1,6 +1,6 @@
 /** Sign-in settings: who needs a second factor, and the single sign-on provider. */
 import type { Actor, SignInContext } from "@bulkhead/api";
-import type { Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
 import { grantText, isFactorRequired, type Provider } from "@bulkhead/core/people";
 import type { Db } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
@@ -101,12 +101,9 @@ function store({ db, clock }: SignInOptions, actor: Actor, provider: Provider | 
 }
 
 function notSaved(reason: string): Refusal {
-  return {
-    rule: "B-provider",
-    severity: "error",
-    objects: [],
+  return createRefusal("B-provider", [], {
     message: "The provider was not saved",
     reason,
     cure: "Check the settings, then save again.",
-  };
+  });
 }

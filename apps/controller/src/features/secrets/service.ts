@@ -2,7 +2,7 @@
 
 import type { Actor, SecretName, SecretsContext, SecretView } from "@bulkhead/api";
 import type { Refusal } from "@bulkhead/core/fleet";
-import { compareNames } from "@bulkhead/core/fleet";
+import { compareNames, createRefusal } from "@bulkhead/core/fleet";
 import type { Db, SecretRow } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import { type AuditEntry, eventBy, refusalDetail } from "../../base/audit-events.ts";
@@ -84,12 +84,9 @@ export function secretsService({
 }
 
 function inUse(name: string, clusters: readonly string[]): Refusal {
-  return {
-    rule: "B-secret-in-use",
-    severity: "error",
-    objects: [],
+  return createRefusal("B-secret-in-use", [], {
     message: `Secret ${name} is deployed in ${clusters.join(", ")}`,
     reason: "Without it, these nodes could not get another policy.",
     cure: "Remove its references from the fleet file and apply that first.",
-  };
+  });
 }

@@ -169,3 +169,4 @@ const accessCodes = {
 export const refusalCodes = { planCodes, commandCodes, accessCodes };
 
 export type PlanCode = keyof typeof planCodes;
+export type RefusalCode = PlanCode | keyof typeof commandCodes | keyof typeof accessCodes;

@@ -3,6 +3,7 @@
  * disabled button, an API error and a node's refusal all give the same reason.
  */
 import type { ObjectRef, Refusal, RefusalText } from "../../fleet/index.ts";
+import { createRefusal } from "../../fleet/refusals/create.ts";
 import type { ClusterView } from "../live/view.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { PairCommand } from "./command.ts";
@@ -28,12 +29,7 @@ export function refusePairCommand(context: CommandContext): Refusal | null {
   for (const check of [checkArguments, checkTarget, checkPairState, ...checks]) {
     const refusal = check(context);
     if (refusal !== null)
-      return {
-        rule: "B-order",
-        severity: "error",
-        objects: commandObjects(context.policy.cluster, context.order),
-        ...refusal,
-      };
+      return createRefusal("B-order", commandObjects(context.policy.cluster, context.order), refusal);
   }
   return null;
 }

@@ -1,7 +1,7 @@
 /** The settings of an audit target: defaults, checks, and what the audit log records of them. */
 import type { AuditTargetInput } from "@bulkhead/api";
 import { targetTypeOf, targetTypeProblem } from "@bulkhead/core/audit";
-import type { Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
 import type { AuditTargetRow } from "@bulkhead/db";
 import { clientCertificateProblem, describeCertificate } from "./client-certificate.ts";
 
@@ -27,13 +27,12 @@ export function refuseTarget({ url, type, clientCertificate }: AuditTargetRow): 
   ];
   return problems
     .filter((problem) => problem !== null)
-    .map((problem) => ({
-      rule: "B-audit-target",
-      severity: "error",
-      objects: [],
-      reason: "Otherwise the audit log could not reach the target.",
-      ...problem,
-    }));
+    .map((problem) =>
+      createRefusal("B-audit-target", [], {
+        reason: "Otherwise the audit log could not reach the target.",
+        ...problem,
+      }),
+    );
 }
 
 /** Records only whether the token and the CA changed, never their values. */

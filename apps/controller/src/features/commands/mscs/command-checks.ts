@@ -1,6 +1,6 @@
 /** The controller's checks before a command is sent to a pair. The command's own rules are in core. */
 import type { Missing } from "@bulkhead/api";
-import type { Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
 import {
   type ClusterView,
   commandObjects,
@@ -59,17 +59,14 @@ export function unconfirmed(
     : (pairCommandRules(order.verb).consequence?.({ policy, view, order }) ?? null);
   if (effect === null) return null;
   const reason = [effect, ...usersOf(stoppedGroups(policy, view, order))].join(" ");
-  return {
-    rule: "B-confirm",
-    severity: "error",
-    objects: commandObjects(policy.cluster, order),
+  return createRefusal("B-confirm", commandObjects(policy.cluster, order), {
     message:
       order.verb === "confirmOff"
         ? `You must verify that ${order.object.name} is powered off`
         : `The command "${order.verb}" for ${order.object.name} must be confirmed`,
     reason,
     cure: "Confirm the command to continue.",
-  };
+  });
 }
 
 function stoppedGroups(policy: MscsPolicy, view: ClusterView | null, order: PairCommand): string[] {
@@ -87,12 +84,9 @@ export function refuseIfStillOnline(
 ): Refusal | null {
   const { verb, object } = order;
   if (verb !== "confirmOff" || !isOnline(object.name)) return null;
-  return {
-    rule: "B-order",
-    severity: "error",
-    objects: commandObjects(policy.cluster, order),
+  return createRefusal("B-order", commandObjects(policy.cluster, order), {
     message: `${object.name} is not off: its agent is connected`,
     reason: "If the pair continued without it, both nodes could write to the same disks.",
     cure: `Repair the network between the nodes, because ${object.name} may still be serving clients. Only if you mean to take it out of service, power it off, wait until its agent disconnects, and confirm again.`,
-  };
+  });
 }

@@ -1,7 +1,7 @@
 /** Resolves a request's pair, and sends queries to its connected nodes. */
 
 import type { Missing } from "@bulkhead/api";
-import { type Refusal, withPeriod } from "@bulkhead/core/fleet";
+import { createRefusal, type Refusal, withPeriod } from "@bulkhead/core/fleet";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { withoutEmptyGroups } from "@bulkhead/core/plan";
 import type { Db } from "@bulkhead/db";
@@ -132,45 +132,33 @@ export async function askNode<T>(
 }
 
 export function pairUnreachable(cluster: string): Refusal {
-  return {
-    rule: "B-unreachable",
-    severity: "error",
-    objects: [{ kind: "mscs-cluster", name: cluster }],
+  return createRefusal("B-unreachable", [["mscs-cluster", cluster]], {
     message: `No node of pair ${cluster} is connected`,
     reason: "Only the agents of its nodes can reach Pacemaker.",
     cure: "Check that the agents are running and can reach the controller, or run the command on a node (bulkhead-agent mscs).",
-  };
+  });
 }
 
 function tooLarge(node: string): Refusal {
-  return {
-    rule: "B-limit",
-    severity: "error",
-    objects: [{ kind: "node", name: node }],
+  return createRefusal("B-limit", [["node", node]], {
     message: `${node}'s pair is too large for this query`,
     reason: `The query includes the pair's policy, and agents accept at most ${argumentLengthMax / 1000} kB.`,
     cure: "Move some groups to another pair.",
-  };
+  });
 }
 
 function notAnswered(node: string, { code, message }: CommandResult): Refusal {
-  return {
-    rule: code === "refused" ? "B-refused" : "B-answer",
-    severity: "error",
-    objects: [{ kind: "node", name: node }],
+  return createRefusal(code === "refused" ? "B-refused" : "B-answer", [["node", node]], {
     message: `The request to ${node} did not succeed (${code})`,
     reason: withPeriod(message),
     cure: "Check the pair's status, fix the cause, and try again.",
-  };
+  });
 }
 
 function notUnderstood(node: string, problem: string): Refusal {
-  return {
-    rule: "B-answer",
-    severity: "error",
-    objects: [{ kind: "node", name: node }],
+  return createRefusal("B-answer", [["node", node]], {
     message: `${node} sent an invalid response`,
     reason: problem,
     cure: `Update the agent on ${node}.`,
-  };
+  });
 }

@@ -1,7 +1,7 @@
 /** `mscs.whatIf` has Pacemaker's scheduler predict the effect of an event, and core explain the result. */
 
 import type { ApiContext, FailoverView, Missing, WhatIfAnswer } from "@bulkhead/api";
-import type { Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
 import {
   explain,
   type MscsPolicy,
@@ -136,14 +136,11 @@ function startState(
 }
 
 function stateUnknown(cluster: string): Refusal {
-  return {
-    rule: "B-unreachable",
-    severity: "error",
-    objects: [{ kind: "mscs-cluster", name: cluster }],
+  return createRefusal("B-unreachable", [["mscs-cluster", cluster]], {
     message: `The current state of pair ${cluster} is unknown`,
     reason: "No node is reporting Pacemaker's state, so the prediction has no starting point.",
     cure: "Reconnect its agents, or start from the planned state (from: planned).",
-  };
+  });
 }
 
 /** The outages in ms of each group's latest successful failovers, newest first. */

@@ -1,6 +1,6 @@
 /** The controller's checks before a command is sent to a WLBS host, and the command's arguments. */
 import type { FilterRequest, WlbsCommandRequest } from "@bulkhead/api";
-import type { Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
 import { packetHint, parsePacket, parseRuleTarget, ruleTargetHint, wlbsCommand } from "@bulkhead/core/wlbs";
 
 export function commandArgs({ target, deadlineS }: WlbsCommandRequest): Record<string, string> {
@@ -30,12 +30,11 @@ export function targetRefusal(verb: string, target: string | null): Refusal | nu
 /** Null if the packet description is valid. */
 export function packetRefusal({ cluster, protocol, from, to }: FilterRequest): Refusal | null {
   if (parsePacket({ protocol, from, to })) return null;
-  return {
-    ...refusal("B-packet", cluster),
+  return createRefusal("B-packet", [["wlbs-cluster", cluster]], {
     message: `"${from}" to "${to}" does not describe a valid ${protocol} packet`,
     reason: "Hosts filter packets by their addresses and ports.",
     cure: packetHint,
-  };
+  });
 }
 
 function unexpectedTarget(verb: string, target: string | null): Refusal | null {
@@ -45,17 +44,16 @@ function unexpectedTarget(verb: string, target: string | null): Refusal | null {
 
 function badTarget(message: string, cure: string): Refusal {
   const reason = "Port rule commands identify the rule by virtual IP and port.";
-  return { ...refusal("B-rule-target", "wlbs"), message, reason, cure };
+  return createRefusal("B-rule-target", [["wlbs-cluster", "wlbs"]], { message, reason, cure });
 }
 
 function unexpectedDeadline(verb: string, deadlineS: number | null): Refusal | null {
   if (deadlineS === null || verb === "drainstop") return null;
-  return {
-    ...refusal("B-rule-target", "wlbs"),
+  return createRefusal("B-rule-target", [["wlbs-cluster", "wlbs"]], {
     message: `wlbs ${verb} takes no deadline`,
     reason: "Only drainstop waits for connections to close.",
     cure: "Omit the deadline, or use drainstop.",
-  };
+  });
 }
 
 function unconfirmed(
@@ -66,14 +64,9 @@ function unconfirmed(
   const { leavesNobody } = wlbsCommand(verb);
   if (leavesNobody === undefined || confirm || host !== null) return null;
   const hosts = hostCount === 1 ? "its only host" : `all ${hostCount} hosts`;
-  return {
-    ...refusal("B-confirm", cluster),
+  return createRefusal("B-confirm", [["wlbs-cluster", cluster]], {
     message: `${verb} on ${cluster} affects ${hosts} at once`,
     reason: [leavesNobody, ...users].join(" "),
     cure: "Name one host, or confirm that you mean all of them.",
-  };
-}
-
-function refusal(rule: string, cluster: string): Pick<Refusal, "rule" | "severity" | "objects"> {
-  return { rule, severity: "error", objects: [{ kind: "wlbs-cluster", name: cluster }] };
+  });
 }

@@ -3,7 +3,7 @@
  * it first gets a signed release bundle and is then refused with an explanation.
  */
 import type { KeyObject } from "node:crypto";
-import type { Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
 import { signBundle } from "@bulkhead/protocol";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import type { Hello, KnownMachine, LinkSession, NodeFrame } from "./link-session.ts";
@@ -118,14 +118,11 @@ export class FormerMachines {
 
 function formerRefusal(node: string, standing: KnownMachine["standing"]): Refusal {
   const isRevoked = standing === "revoked";
-  return {
-    rule: isRevoked ? "B-node-revoked" : "B-node-replaced",
-    severity: "error",
-    objects: [{ kind: "node", name: node }],
+  return createRefusal(isRevoked ? "B-node-revoked" : "B-node-replaced", [["node", node]], {
     message: isRevoked
       ? `${node} was revoked and is no longer enrolled`
       : `This machine was replaced: another machine is now ${node}`,
     reason: "It is no longer part of the fleet, and its keys are not accepted.",
     cure: 'Remove the agent with "bulkhead-agent uninstall", or run the install command with a token for a new name.',
-  };
+  });
 }
