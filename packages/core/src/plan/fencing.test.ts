@@ -15,6 +15,7 @@ import { plannedState, stateOf } from "../mscs/what-if/state.ts";
 import { membershipAfter } from "../mscs/what-if/votes.ts";
 import { warningsOf } from "../mscs/what-if/warnings.ts";
 import { resolveSecrets } from "../secrets/index.ts";
+import { changeText } from "./changes/change.ts";
 import { fencingChanges, fencingPause } from "./changes/fencing-changes.ts";
 import { maskedChanges } from "./changes/masked-changes.ts";
 import { planFleet } from "./index.ts";
@@ -163,10 +164,10 @@ describe("a plan", () => {
   });
 
   it("describes the changes, and hides passwords", () => {
-    expect(fencingChanges(null, everything)).toEqual([
+    expect(fencingChanges(null, everything).map(changeText)).toEqual([
       "fencing by fence_ipmilan, then fence_apc, then watchdog is added",
     ]);
-    expect(fencingChanges(watchdog, ipmi)).toEqual([
+    expect(fencingChanges(watchdog, ipmi).map(changeText)).toEqual([
       "fence device fence_ipmilan is added",
       "watchdog fencing is turned off",
     ]);
@@ -183,7 +184,9 @@ describe("a plan", () => {
 
   it("announces a pause if sbd restarts and no device covers it", () => {
     const pause = (fencing: Fencing, tokenMs: number) =>
-      fencingPause(samplePair({ fencing: watchdog, tokenMs: 1000 }), samplePair({ fencing, tokenMs }));
+      fencingPause(samplePair({ fencing: watchdog, tokenMs: 1000 }), samplePair({ fencing, tokenMs })).map(
+        changeText,
+      );
     expect(pause(watchdog, 2000)).toEqual(has("fencing pauses"));
     expect(pause({ ...watchdog, watchdogDevice: "/dev/watchdog1" }, 1000)).toEqual(has("fencing pauses"));
     expect([pause(watchdog, 1000), pause(everything, 2000), pause(ipmi, 2000)].flat()).toEqual([]);

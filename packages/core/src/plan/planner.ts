@@ -6,6 +6,7 @@
 import { findName, getOwn, isSameJson, type Refusal, type Wall } from "../fleet/index.ts";
 import { excuseDeployed } from "./already-deployed.ts";
 import { checkKeptAddresses, excuseBystanders, keepDeployed } from "./bystanders.ts";
+import { change, changeText } from "./changes/change.ts";
 import { changesBetween, hasSameService } from "./changes/changes.ts";
 import { maskedChanges } from "./changes/masked-changes.ts";
 import { removalsBetween } from "./changes/removals.ts";
@@ -133,8 +134,8 @@ function buildPlan(input: PlanInput, keys: readonly ClusterKey[], warnings: read
     ...checkAffectedUsers(deployed, intent),
   ];
   if (isBlocking(refusals)) return refused(refusals);
-  const described = changesBetween(before, policies).map((change) =>
-    observers.includes(change.node) ? { ...change, lines: [observerText] } : change,
+  const described = changesBetween(before, policies).map((one) =>
+    observers.includes(one.node) ? { ...one, lines: [changeText(change("observer"))] } : one,
   );
   const changes = withResent(described, { before, policies, inventory });
   const plan: Plan = { parent: parent?.hash ?? null, intent, policies: sorted(policies), changes };
@@ -146,8 +147,6 @@ function buildPlan(input: PlanInput, keys: readonly ClusterKey[], warnings: read
   const maskedLines = maskedChanges(before, policies);
   return { refusals, plan, endings, maskedLines, summary, ...(only ? { only } : {}) };
 }
-
-const observerText = "gets the addresses of the services, to check them from outside";
 
 /** The named observers that have no policy yet. They need one, because it lists the addresses that they may connect to. */
 function newObservers(
@@ -210,11 +209,7 @@ function withResent(
   const rest = inventory.nodes.flatMap(({ name, isStray, needsCertificate }): NodeChange[] => {
     const policy = getOwn(policies, name);
     if (!(isStray || needsCertificate) || described.has(name) || policy === undefined) return [];
-    const lines = [
-      isStray
-        ? "runs a policy that this controller does not know, and gets this one"
-        : "gets a renewed certificate for the witness",
-    ];
+    const lines = [changeText(change(isStray ? "stray" : "certificate"))];
     return [{ node: name, before: getOwn(before, name)?.service ?? null, after: policy.service, lines }];
   });
   return [...changes, ...rest].sort((a, b) => (a.node < b.node ? -1 : 1));

@@ -65,7 +65,7 @@ test("the wire format accepts policies with and without them, and no unknown fie
 
 test("a plan names a later field that its parent's summary leaves out", () => {
   expect(fieldChanges(fields, { before: plain, after: full })).toEqual([
-    "tags change from none to a",
-    "burst of the limit changes from 1 to 9",
+    { title: "tags", from: "none", to: "a" },
+    { title: "burst of the limit", from: "1", to: "9" },
   ]);
 });

@@ -1,5 +1,4 @@
 /** Formats policy values for plans and displays. The output is part of the plan hash, so its wording must not change. */
-import { changedValue } from "../text/changed-value.ts";
 import { usedFeatures } from "./features.ts";
 import { type Field, policyFields, type Shape } from "./field.ts";
 import { defaultOf, hasDefault, isWritten, valueIn } from "./values.ts";
@@ -19,34 +18,32 @@ export function summarizeFields(fields: readonly Field[], values: object): strin
     .join(", ");
 }
 
-/** One sentence for each field that differs between two policies. `of` adds the field's owner to its title. */
-export function fieldChanges(
-  fields: readonly Field[],
-  change: Change,
-  of: (title: string) => string = (title) => title,
-): string[] {
+/** A setting whose formatted values differ. */
+export type ValueChange = { title: string; from: string; to: string };
+
+export function fieldChanges(fields: readonly Field[], change: Change): ValueChange[] {
   return policyFields(fields).flatMap((field) => {
     const text = (values: object): string => fieldText(field, valueIn(field, values));
     return [
-      ...changedValue(of(inSentence(field.title)), text(change.before), text(change.after)),
-      ...(field.text ? newerFieldChanges(field, change, of) : []),
-    ];
+      { title: inSentence(field.title), from: text(change.before), to: text(change.after) },
+      ...(field.text ? newerFields(field, change) : []),
+    ].filter(({ from, to }) => from !== to);
   });
 }
 
 /** A field's `text` covers only the members that version 0.1 had. Each newer member gets its own sentence. */
-function newerFieldChanges(field: Field, change: Change, of: (title: string) => string): string[] {
+function newerFields(field: Field, change: Change): ValueChange[] {
   const isMember = (shape: Shape): shape is Field => shape !== field && shape.later === true;
   const usedIn = (parent: object): Map<Shape, unknown> =>
     new Map(
       usedFeatures(field, valueIn(field, parent), { parent }).map(({ shape, value }) => [shape, value]),
     );
   const [before, after] = [usedIn(change.before), usedIn(change.after)];
-  return [...new Set([...before.keys(), ...after.keys()])].filter(isMember).flatMap((member) => {
+  return [...new Set([...before.keys(), ...after.keys()])].filter(isMember).map((member) => {
     const text = (used: Map<Shape, unknown>): string =>
       fieldText(member, used.has(member) ? used.get(member) : defaultOf(member, {}));
     const title = `${inSentence(member.title)} of the ${inSentence(field.title)}`;
-    return changedValue(of(title), text(before), text(after));
+    return { title, from: text(before), to: text(after) };
   });
 }
 

@@ -2,10 +2,11 @@
 import { describe, expect, it } from "vitest";
 import type { MscsGroup, MscsPolicy } from "../../mscs/index.ts";
 import { sampleCommon, sampleGroup, samplePair } from "../../mscs/testing/sample.ts";
+import { changeText } from "./change.ts";
 import { mscsChanges } from "./mscs-changes.ts";
 
 const changed = (after: Partial<MscsPolicy>, before: Partial<MscsPolicy> = {}) =>
-  mscsChanges(samplePair(before), samplePair(after));
+  mscsChanges(samplePair(before), samplePair(after)).map(changeText);
 const ofGroup = (after: Partial<MscsGroup>) => changed({ groups: [sampleGroup(after)] });
 
 describe("mscsChanges", () => {

@@ -1,14 +1,5 @@
-/** Describes what a plan changes on a pair. A stored plan keeps its wording (`wordedLike`). */
-
-import {
-  changedValue,
-  fieldChanges,
-  isSameJson,
-  onlyFields,
-  policyFields,
-  serviceId,
-  valueText,
-} from "../../fleet/index.ts";
+/** Finds what a plan changes on a pair. */
+import { isSameJson, onlyFields, policyFields, serviceId, valueText } from "../../fleet/index.ts";
 import { needsFencing } from "../../mscs/fencing/needs.ts";
 import {
   groupFields,
@@ -18,149 +9,97 @@ import {
   networkFields,
   pairFields,
   resourceFields,
-  resourceTitle,
   resourceType,
   runsOf,
 } from "../../mscs/index.ts";
+import { type Change, change, networkText, placed, valueChange } from "./change.ts";
+import { changedFields, missingFrom, withFormer } from "./compare.ts";
 import { fencingChanges, fencingPause } from "./fencing-changes.ts";
 
-/** Returns one sentence per difference: first for the pair, then for each group. */
-export function mscsChanges(before: MscsPolicy, after: MscsPolicy): string[] {
+/** First for the pair, then for each group. */
+export function mscsChanges(before: MscsPolicy, after: MscsPolicy): Change[] {
+  const idOf = ({ name }: MscsGroup): string => serviceId(after.cluster, name);
   return [
     ...pairChanges(before, after),
     ...networkChanges(before, after),
     ...fencingChanges(before.fencing, after.fencing, needsFencing(after.groups)),
     ...fencingPause(before, after),
-    ...diffByName(before.groups, after.groups, {
-      added: (group) => `group ${serviceId(after.cluster, group.name)} is added with ${resourceList(group)}`,
-      removed: (group) =>
-        `group ${serviceId(after.cluster, group.name)} is removed: ${resourceList(group)} stop`,
-      changed: (old, group) => groupChanges(after.cluster, old, group),
-    }),
+    ...withFormer(before.groups, after.groups, "name").flatMap(([old, group]) =>
+      old
+        ? placed({ service: idOf(group) }, groupChanges(old, group))
+        : change("group-added", { id: idOf(group), group }),
+    ),
+    ...missingFrom(after.groups, before.groups, "name").map((group) =>
+      change("group-removed", { id: idOf(group), group }),
+    ),
   ];
 }
 
-function pairChanges(before: MscsPolicy, after: MscsPolicy): string[] {
+function pairChanges(before: MscsPolicy, after: MscsPolicy): Change[] {
   return [
-    ...fieldChanges(policyFields(pairFields, "engine", "fencing"), { before, after }),
-    ...(before.engine === after.engine
-      ? []
-      : [
-          after.engine === "made"
-            ? "Bulkhead sets up Pacemaker and Corosync from now on"
-            : "Bulkhead no longer sets up Pacemaker and Corosync",
-        ]),
+    ...changedFields(policyFields(pairFields, "engine", "fencing"), before, after),
+    ...(before.engine === after.engine ? [] : [change(`engine-${after.engine}`)]),
     ...witnessChanges(before.witness, after.witness),
-    ...after.nodes.flatMap((node) => {
-      const old = before.nodes.find((other) => other.node === node.node);
-      if (old === undefined) return [`node ${node.node} joins the pair`];
-      return [
-        ...describeChange(`heartbeat address of ${node.node}`, old.address, node.address),
-        ...describeChange(`second heartbeat address of ${node.node}`, old.secondAddress, node.secondAddress),
-      ];
+    ...withFormer(before.nodes, after.nodes, "node").flatMap(([old, node]) => {
+      if (!old) return change("node-added", node);
+      return placed({ owner: ["node", node.node] }, [
+        ...changed("heartbeat address", old.address, node.address),
+        ...changed("second heartbeat address", old.secondAddress, node.secondAddress),
+      ]);
     }),
-    ...before.nodes
-      .filter((old) => !after.nodes.some(({ node }) => node === old.node))
-      .map(({ node }) => `node ${node} leaves the pair`),
+    ...missingFrom(after.nodes, before.nodes, "node").map((node) => change("node-removed", node)),
   ];
 }
 
-function witnessChanges(before: MscsPolicy["witness"], after: MscsPolicy["witness"]): string[] {
-  if (after === null)
-    return before === null ? [] : [`witness ${before.node} is removed: the pair is not protected`];
-  if (before === null) return [`witness ${after.node} is added`];
+function witnessChanges(before: MscsPolicy["witness"], after: MscsPolicy["witness"]): Change[] {
+  if (after === null) return before === null ? [] : [change("witness-removed", before)];
+  if (before === null) return [change("witness-added", after)];
   return [
-    ...describeChange("witness", before.node, after.node),
-    ...describeChange("address of the witness", before.address, after.address),
+    ...changed("witness", before.node, after.node),
+    ...changed("address of the witness", before.address, after.address),
   ];
 }
 
-function networkChanges(before: MscsPolicy, after: MscsPolicy): string[] {
-  const text = ({ subnet, role, link }: MscsPolicy["networks"][number]) =>
-    `${subnet}, ${role}, ${link === null ? "no heartbeats" : `link ${link}`}`;
-  return diffByName(before.networks, after.networks, {
-    added: (network) => `network ${network.name} is added (${text(network)})`,
-    removed: (network) => `network ${network.name} is removed`,
-    changed: (old, network) => [
-      ...describeChange(`settings of network ${network.name}`, text(old), text(network)),
-      ...fieldChanges(
-        policyFields(networkFields, "subnet", "role"),
-        { before: old, after: network },
-        (title) => `${title} of network ${network.name}`,
-      ),
-    ],
-  });
-}
-
-const runsTexts = { one: "", both: " on both nodes", replicated: " with a primary and a replica" };
-
-function groupChanges(pair: string, before: MscsGroup, after: MscsGroup): string[] {
-  const of = (what: string) => `${serviceId(pair, after.name)}: ${what}`;
+function networkChanges({ networks: before }: MscsPolicy, { networks: after }: MscsPolicy): Change[] {
   return [
-    ...fieldChanges(groupFields, { before, after }, of),
-    ...diffByName(before.resources, after.resources, {
-      added: (resource) =>
-        of(`${resourceTitle(resource.type)} ${resource.name} is added${runsTexts[runsOf(resource)]}`),
-      removed: (resource) => of(`${resourceTitle(resource.type)} ${resource.name} is removed and stops`),
-      changed: (old, resource) => resourceChanges(of, old, resource),
+    ...withFormer(before, after, "name").flatMap(([old, network]) => {
+      if (!old) return change("network-added", network);
+      return placed({ owner: ["network", network.name] }, [
+        ...changed("settings", networkText(old), networkText(network)),
+        ...changedFields(policyFields(networkFields, "subnet", "role"), old, network),
+      ]);
     }),
-    ...orderChange(of, before, after),
+    ...missingFrom(after, before, "name").map((network) => change("network-removed", network)),
   ];
 }
 
-function orderChange(of: (what: string) => string, before: MscsGroup, after: MscsGroup): string[] {
+function groupChanges(before: MscsGroup, after: MscsGroup): Change[] {
   const names = (group: MscsGroup) => group.resources.map(({ name }) => name);
   const isSameSet = isSameJson(names(before).sort(), names(after).sort());
-  return isSameSet ? describeChange(of("start order"), names(before), names(after)) : [];
-}
-
-function resourceChanges(of: (what: string) => string, before: MscsResource, after: MscsResource): string[] {
-  const { name, type } = after;
-  if (before.type !== type)
-    return [of(`${name} becomes a ${resourceTitle(type)}; it was a ${resourceTitle(before.type)}`)];
-  const ofName = (what: string) => of(`${what} of ${name}`);
   return [
-    ...fieldChanges(
-      [...resourceType(type).fields, ...policyFields(resourceFields, "restart", "retryAfterS")],
-      { before, after },
-      ofName,
+    ...changedFields(groupFields, before, after),
+    ...withFormer(before.resources, after.resources, "name").flatMap(([old, resource]) =>
+      old ? resourceChanges(old, resource) : change("resource-added", resource),
     ),
-    ...(runsOf(before) === runsOf(after)
-      ? []
-      : [of(`${name} stops and starts again, which interrupts the group`)]),
+    ...missingFrom(after.resources, before.resources, "name").map((one) => change("resource-removed", one)),
+    ...(isSameSet ? changed("start order", names(before), names(after)) : []),
+  ];
+}
+
+function resourceChanges(before: MscsResource, after: MscsResource): Change[] {
+  const { name, type } = after;
+  if (before.type !== type) return [change("resource-retyped", { before, after })];
+  const fields = [...resourceType(type).fields, ...policyFields(resourceFields, "restart", "retryAfterS")];
+  return placed({ owner: ["resource", name] }, [
+    ...changedFields(fields, before, after),
+    ...(runsOf(before) === runsOf(after) ? [] : [change("resource-restarts", after)]),
     ...(before.type === "ipAddress" && after.type === "ipAddress"
-      ? describeChange(ofName("prefix length"), before.prefixLength, after.prefixLength)
+      ? changed("prefix length", before.prefixLength, after.prefixLength)
       : []),
-    ...fieldChanges(onlyFields(resourceFields, "restart", "retryAfterS"), { before, after }, ofName),
-  ];
+    ...changedFields(onlyFields(resourceFields, "restart", "retryAfterS"), before, after),
+  ]);
 }
 
-function resourceList({ resources }: MscsGroup): string {
-  return resources.length === 0 ? "no resources" : resources.map(({ name }) => name).join(", ");
-}
-
-/** Compares two lists by name and describes the added, changed and removed items. */
-function diffByName<T extends { name: string }>(
-  before: readonly T[],
-  after: readonly T[],
-  describe: {
-    added: (item: T) => string;
-    removed: (item: T) => string;
-    changed: (old: T, item: T) => string[];
-  },
-): string[] {
-  const old = new Map(before.map((item) => [item.name, item]));
-  const present = new Set(after.map(({ name }) => name));
-  return [
-    ...after.flatMap((item) => {
-      const was = old.get(item.name);
-      return was === undefined ? [describe.added(item)] : describe.changed(was, item);
-    }),
-    ...before.filter(({ name }) => !present.has(name)).map(describe.removed),
-  ];
-}
-
-/** Returns no sentence if both values have the same text. */
-function describeChange(what: string, before: unknown, after: unknown): string[] {
-  return changedValue(what, valueText(before), valueText(after));
+function changed(title: string, before: unknown, after: unknown): Change[] {
+  return valueChange(title, valueText(before), valueText(after));
 }

@@ -8,8 +8,9 @@ import type { MscsGroup, MscsPolicy } from "../../mscs/index.ts";
 import type { Vip, WlbsPolicy } from "../../wlbs/index.ts";
 import { clustersOf, type Policies, pairsOf } from "../clusters.ts";
 import type { Removal } from "../types.ts";
+import { missingFrom } from "./compare.ts";
 import { isCovered } from "./port-coverage.ts";
-import { portsText } from "./wlbs-rule-changes.ts";
+import { portsText } from "./rule-text.ts";
 
 /** Lists whole clusters and pairs first. The parts of a removed cluster are not listed separately. */
 export function removalsBetween(before: Policies, after: Policies): Removal[] {
@@ -85,34 +86,28 @@ function pairRemoval({ cluster, engine, groups, nodes }: MscsPolicy): Removal {
 }
 
 function removedHosts({ cluster, hosts }: WlbsPolicy, present: WlbsPolicy): Removal[] {
-  const stays = new Set(present.hosts.map(({ node }) => node));
-  return hosts
-    .filter(({ node }) => !stays.has(node))
-    .map(({ node }) => ({
-      object: { kind: "wlbs-host", name: node },
-      cluster,
-      what: `host ${node} of ${cluster}`,
-      text: `host ${node} leaves WLBS cluster ${cluster}: its connections are closed`,
-    }));
+  return missingFrom(present.hosts, hosts, "node").map(({ node }) => ({
+    object: { kind: "wlbs-host", name: node },
+    cluster,
+    what: `host ${node} of ${cluster}`,
+    text: `host ${node} leaves WLBS cluster ${cluster}: its connections are closed`,
+  }));
 }
 
 function removedVips({ cluster, vips }: WlbsPolicy, present: WlbsPolicy, all: ByName<WlbsPolicy>): Removal[] {
-  const stays = new Set(present.vips.map(({ address }) => address));
-  return vips
-    .filter(({ address }) => !stays.has(address))
-    .map((vip) => {
-      const newOwner = ownerOf(vip, all);
-      const then =
-        newOwner === null
-          ? "it becomes unreachable"
-          : `it moves to ${newOwner}, and its connections are closed`;
-      return {
-        object: { kind: "address", name: vip.address },
-        cluster,
-        what: `virtual IP ${vip.address}`,
-        text: `virtual IP ${vip.address} leaves WLBS cluster ${cluster}: ${then}`,
-      };
-    });
+  return missingFrom(present.vips, vips, "address").map((vip) => {
+    const newOwner = ownerOf(vip, all);
+    const then =
+      newOwner === null
+        ? "it becomes unreachable"
+        : `it moves to ${newOwner}, and its connections are closed`;
+    return {
+      object: { kind: "address", name: vip.address },
+      cluster,
+      what: `virtual IP ${vip.address}`,
+      text: `virtual IP ${vip.address} leaves WLBS cluster ${cluster}: ${then}`,
+    };
+  });
 }
 
 /** A rule counts as removed when the active rules no longer cover its ports, regardless of their names. */
@@ -133,15 +128,12 @@ function removedRules({ cluster, rules }: WlbsPolicy, present: WlbsPolicy): Remo
 }
 
 function removedNodes({ cluster, nodes }: MscsPolicy, present: MscsPolicy): Removal[] {
-  const stays = new Set(present.nodes.map(({ node }) => node));
-  return nodes
-    .filter(({ node }) => !stays.has(node))
-    .map(({ node }) => ({
-      object: { kind: "node", name: node },
-      cluster,
-      what: `node ${node} of pair ${cluster}`,
-      text: `node ${node} leaves pair ${cluster}: the groups that run on it stop there`,
-    }));
+  return missingFrom(present.nodes, nodes, "node").map(({ node }) => ({
+    object: { kind: "node", name: node },
+    cluster,
+    what: `node ${node} of pair ${cluster}`,
+    text: `node ${node} leaves pair ${cluster}: the groups that run on it stop there`,
+  }));
 }
 
 function removedGroups({ cluster, groups }: MscsPolicy, present: MscsPolicy): Removal[] {
@@ -159,15 +151,12 @@ function groupRemoval(cluster: string, { name, resources }: MscsGroup): Removal 
 }
 
 function removedResources(cluster: string, { name, resources }: MscsGroup, present: MscsGroup): Removal[] {
-  const stays = new Set(present.resources.map((resource) => resource.name));
-  return resources
-    .filter((resource) => !stays.has(resource.name))
-    .map((resource) => ({
-      object: { kind: "resource", name: resource.name },
-      cluster,
-      what: `resource ${resource.name} of ${serviceId(cluster, name)}`,
-      text: `resource ${resource.name} of ${serviceId(cluster, name)} is not in this file and stops`,
-    }));
+  return missingFrom(present.resources, resources, "name").map((resource) => ({
+    object: { kind: "resource", name: resource.name },
+    cluster,
+    what: `resource ${resource.name} of ${serviceId(cluster, name)}`,
+    text: `resource ${resource.name} of ${serviceId(cluster, name)} is not in this file and stops`,
+  }));
 }
 
 /** The cluster that has this virtual IP, or null. */

@@ -1,104 +1,62 @@
-/** Describes what a new WLBS policy changes. A stored plan keeps its wording (`wordedLike`). */
-import {
-  changedValue,
-  fieldChanges,
-  isSameJson,
-  onlyFields,
-  policyFields,
-  serviceId,
-} from "../../fleet/index.ts";
+/** Finds what a new WLBS policy changes. */
+import { isSameJson, onlyFields, policyFields, serviceId } from "../../fleet/index.ts";
 import { type ClusterHost, clusterFields, hostFields, type Vip, type WlbsPolicy } from "../../wlbs/index.ts";
+import { type Change, change, placed, valueChange } from "./change.ts";
+import { changedFields, missingFrom, withFormer } from "./compare.ts";
 import { isCovered } from "./port-coverage.ts";
-import { ruleChanges, ruleText } from "./wlbs-rule-changes.ts";
+import { ruleChanges } from "./wlbs-rule-changes.ts";
 
-/** Returns one sentence per difference: first for the cluster, then for hosts and port rules. */
-export function wlbsChanges(before: WlbsPolicy, after: WlbsPolicy): string[] {
+/** First for the cluster, then for hosts and port rules. */
+export function wlbsChanges(before: WlbsPolicy, after: WlbsPolicy): Change[] {
+  const { cluster, hosts, rules, vips } = after;
   return [
-    ...clusterLines(before, after),
-    ...vipLines(before.vips, after.vips),
-    ...compare(
-      byName(before.hosts, ({ node }) => node),
-      byName(after.hosts, ({ node }) => node),
-      {
-        added: (host) => `host ${host.node} joins with ID ${host.hostId} at ${host.dedicatedIp}`,
-        removed: (host) => `host ${host.node} (ID ${host.hostId}) leaves`,
-        changed: hostLines,
-      },
+    ...clusterChanges(before, after),
+    ...vipChanges(before.vips, vips),
+    ...missingFrom(hosts, before.hosts, "node").map((host) => change("host-removed", host)),
+    ...withFormer(before.hosts, hosts, "node").flatMap(([old, host]) =>
+      old ? hostChanges(old, host) : change("host-added", host),
     ),
-    ...compare(
-      byName(before.rules, ({ name }) => name),
-      byName(after.rules, ({ name }) => name),
-      {
-        added: (rule) => `port rule ${serviceId(after.cluster, rule.name)} is added: ${ruleText(rule)}`,
-        removed: (rule) =>
-          `port rule ${serviceId(after.cluster, rule.name)} is removed: ${isCovered(rule, after.rules, after.vips) ? "other rules cover its ports" : "its traffic goes to the default host"}`,
-        changed: (old, rule) => ruleChanges(old, rule, after),
-      },
+    ...missingFrom(rules, before.rules, "name").map((rule) =>
+      change("rule-removed", { id: serviceId(cluster, rule.name), isCovered: isCovered(rule, rules, vips) }),
+    ),
+    ...withFormer(before.rules, rules, "name").flatMap(([old, rule]) =>
+      old ? ruleChanges(old, rule, after) : change("rule-added", { id: serviceId(cluster, rule.name), rule }),
     ),
   ];
 }
 
-function clusterLines(before: WlbsPolicy, after: WlbsPolicy): string[] {
-  const changed = (what: string, text: (policy: WlbsPolicy) => string): string[] =>
-    changedValue(what, text(before), text(after));
+function clusterChanges(before: WlbsPolicy, after: WlbsPolicy): Change[] {
+  const changed = (title: string, text: (policy: WlbsPolicy) => string): Change[] =>
+    valueChange(title, text(before), text(after));
   return [
-    ...fieldChanges(policyFields(clusterFields, "heartbeat"), { before, after }),
+    ...changedFields(policyFields(clusterFields, "heartbeat"), before, after),
     ...changed("cluster name", ({ cluster }) => cluster),
     ...changed("cluster MAC", ({ clusterMac }) => clusterMac ?? "none"),
-    ...fieldChanges(onlyFields(clusterFields, "heartbeat"), { before, after }),
+    ...changedFields(onlyFields(clusterFields, "heartbeat"), before, after),
     ...changed("heartbeat group", (policy) => `${policy.heartbeatGroup} port ${policy.heartbeatPort}`),
     ...changed("seed of the bucket hash", ({ hashSeed }) => String(hashSeed)),
   ];
 }
 
-function vipLines(before: readonly Vip[], after: readonly Vip[]): string[] {
-  const primary = changedValue(
-    "primary virtual IP",
-    before[0]?.address ?? "none",
-    after[0]?.address ?? "none",
-  );
-  const rest = compare(
-    byName(before, ({ address }) => address),
-    byName(after, ({ address }) => address),
-    {
-      added: ({ address, prefixLength }) => `virtual IP ${address}/${prefixLength} is added`,
-      removed: ({ address }) => `virtual IP ${address} is removed: its connections end`,
-      changed: (old, vip) =>
-        changedValue(`prefix of virtual IP ${vip.address}`, `/${old.prefixLength}`, `/${vip.prefixLength}`),
-    },
-  );
-  if (primary.length > 0 || rest.length > 0) return [...primary, ...rest];
-  return isSameJson(before, after) ? [] : ["the virtual IPs are listed in another order"];
-}
-
-function hostLines(before: ClusterHost, after: ClusterHost): string[] {
-  const texts: [string, (host: ClusterHost) => string][] = [
-    ["host ID", ({ hostId }) => String(hostId)],
-    ["interface", (host) => host.interface],
-    ["dedicated IP", ({ dedicatedIp, prefixLength }) => `${dedicatedIp}/${prefixLength}`],
+function vipChanges(before: readonly Vip[], after: readonly Vip[]): Change[] {
+  const changes = [
+    ...valueChange("primary virtual IP", before[0]?.address ?? "none", after[0]?.address ?? "none"),
+    ...missingFrom(after, before, "address").map((vip) => change("vip-removed", vip)),
+    ...withFormer(before, after, "address").flatMap(([old, vip]) => {
+      if (!old) return change("vip-added", vip);
+      const prefix = valueChange("prefix", `/${old.prefixLength}`, `/${vip.prefixLength}`);
+      return placed({ owner: ["vip", vip.address] }, prefix);
+    }),
   ];
-  const of = (what: string) => `${what} of host ${after.node}`;
-  return [
-    ...texts.flatMap(([what, text]) => changedValue(of(what), text(before), text(after))),
-    ...fieldChanges(hostFields, { before, after }, of),
-  ];
+  return changes.length > 0 || isSameJson(before, after) ? changes : [change("vips-reordered")];
 }
 
-interface Describer<T> {
-  added(item: T): string;
-  removed(item: T): string;
-  changed(before: T, after: T): string[];
-}
-
-function byName<T>(items: readonly T[], nameOf: (item: T) => string): Map<string, T> {
-  return new Map(items.map((item) => [nameOf(item), item]));
-}
-
-function compare<T>(before: Map<string, T>, after: Map<string, T>, words: Describer<T>): string[] {
-  const removed = [...before].filter(([name]) => !after.has(name)).map(([, item]) => words.removed(item));
-  const others = [...after].flatMap(([name, item]) => {
-    const old = before.get(name);
-    return old === undefined ? [words.added(item)] : words.changed(old, item);
-  });
-  return [...removed, ...others];
+function hostChanges(before: ClusterHost, after: ClusterHost): Change[] {
+  const cidr = ({ dedicatedIp, prefixLength }: ClusterHost): string => `${dedicatedIp}/${prefixLength}`;
+  return placed({ owner: ["host", after.node] }, [
+    ...valueChange("host ID", String(before.hostId), String(after.hostId)),
+    ...valueChange("interface", before.interface, after.interface),
+    ...valueChange("dedicated IP", cidr(before), cidr(after)),
+    ...changedFields(hostFields, before, after),
+  ]);
 }
