@@ -3,9 +3,8 @@
 import type { FleetSnapshot, HeartbeatCell, WlbsHostSnapshot, WlbsSnapshot } from "@bulkhead/api";
 import { hostFault, machineState, servicesIn, wlbsHostCondition } from "@bulkhead/api/conditions";
 import { portText } from "@bulkhead/core/fields";
-import { probeResult } from "@bulkhead/core/probes";
 import { isAlert, isStateOf, problemsOf, worstFirst } from "@bulkhead/core/problems";
-import { serviceId } from "@bulkhead/core/services";
+import { probeResult, serviceId } from "@bulkhead/core/services";
 import { placeLines } from "../../causes-text.ts";
 import { ago, isForPeople, machineWord, type ServicesAt, stateLines, table } from "../../output.ts";
 import { isTerminal } from "../../terminal.ts";
