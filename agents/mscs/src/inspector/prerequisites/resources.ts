@@ -9,18 +9,14 @@ import {
   type MscsPolicy,
   type MscsResource,
   resourceType,
+  unitDirectories,
+  unitFile,
   withDependencies,
 } from "@bulkhead/core/mscs";
 import type { Machine } from "../machine.ts";
 
 /** Pacemaker starts systemd units through this socket. */
 const busSocket = "/run/dbus/system_bus_socket";
-const unitDirectories = [
-  "/etc/systemd/system",
-  "/run/systemd/system",
-  "/usr/lib/systemd/system",
-  "/lib/systemd/system",
-];
 const sambaConfiguration = "/etc/samba/smb.conf";
 /**
  * The include file written by `ocf:bulkhead:smb-share`, and the one written by the stock agent in adopted
@@ -132,7 +128,7 @@ async function checkUnit(unit: string, machine: Machine): Promise<Missing | null
       text: `is a systemd unit, but the D-Bus socket (${busSocket}) is missing on this node`,
       fix: "Change its type to genericApplication or genericScript, or run systemd on this node",
     };
-  const file = unit.includes(".") ? unit : `${unit}.service`;
+  const file = unitFile(unit);
   // A unit instance uses its template's file.
   const names = [file, file.replace(/@[^.]+\./, "@.")];
   for (const directory of unitDirectories)

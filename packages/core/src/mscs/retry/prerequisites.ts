@@ -3,7 +3,7 @@ import { resourceType } from "../resources/types.ts";
 import type { MscsResource } from "../types.ts";
 
 const programDirectories = ["/usr/bin", "/usr/sbin", "/usr/local/bin", "/usr/local/sbin"];
-const unitDirectories = [
+export const unitDirectories = [
   "/etc/systemd/system",
   "/run/systemd/system",
   "/usr/lib/systemd/system",
@@ -27,6 +27,6 @@ function inEach(directories: readonly string[], name: string | undefined): strin
   return name.startsWith("/") ? [name] : directories.map((directory) => `${directory}/${name}`);
 }
 
-function unitFile(unit: string): string {
+export function unitFile(unit: string): string {
   return unit.includes(".") ? unit : `${unit}.service`;
 }
