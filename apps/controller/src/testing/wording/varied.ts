@@ -8,6 +8,8 @@ export interface Variation {
   random: Random;
   /** For every field that is a sentence. */
   text: string;
+  /** For the result of a port rule's probe, if it differs from `text`. */
+  output?: string;
 }
 
 const names: Record<string, string[]> = {
@@ -19,7 +21,7 @@ const names: Record<string, string[]> = {
   advice: ["recopy", "promote"],
 };
 
-export function varied<T>(schema: z.ZodType<T>, healthy: T, { random, text }: Variation): T {
+export function varied<T>(schema: z.ZodType<T>, healthy: T, { random, text, output = text }: Variation): T {
   const vary = (field: unknown, value: unknown, key: string): unknown => {
     const isChanged = random.chance(0.05);
     if (field instanceof z.ZodObject) {
@@ -42,7 +44,7 @@ export function varied<T>(schema: z.ZodType<T>, healthy: T, { random, text }: Va
           : value
         : vary(field.def.innerType, value ?? undefined, key);
     }
-    if (field === sentence) return text;
+    if (field === sentence) return key === "healthText" ? output : text;
     if (field instanceof z.ZodString) return value ?? random.pick(names[key] ?? ["db-1", "db-2"]);
     if (value !== undefined && (!isChanged || /^(at|hostId|table)$/.test(key))) return value;
     if (field instanceof z.ZodEnum) return random.pick(field.options);
