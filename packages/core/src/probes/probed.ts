@@ -17,7 +17,13 @@ export function probesOf({ probe, moreProbes = [], probes = [] }: Probed): Probe
 /** A script can print anything, which must not read as Bulkhead's own advice. So its result is quoted, as is that of an unknown rule. */
 export function probeResult(output: ProgramOutput, rule: Probed | undefined): string {
   const text = String(output).trim().replace(/\.$/, "");
-  const isQuoted = !rule || probesOf(rule).some(({ check }) => check.kind === "script");
+  const probes = probesOf(rule ?? {});
+  // Of several probes, the agent names each one that fails before its output.
+  const isQuoted =
+    !rule ||
+    probes.some(
+      ({ check }) => check.kind === "script" && (probes.length === 1 || text.includes(check.command)),
+    );
   return outputText(isQuoted ? JSON.stringify(text) : text);
 }
 
