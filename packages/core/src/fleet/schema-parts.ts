@@ -14,7 +14,7 @@ export const address = z.string().min(2).max(64);
 /** Text for people, which can quote a program's output. The controller masks it on arrival, and never decides on it. */
 export const sentence = z.string().max(4096);
 /** The result of a probe or check, or a line of a log. */
-export const programOutput: z.ZodType<ProgramOutput> = sentence;
+export const programOutput: z.ZodType<ProgramOutput> = z.string().max(4096);
 /** A path, version, ID or setting. Unlike a sentence, it may be compared. */
 export const longValue = z.string().max(4096);
 /** Epoch milliseconds, counters, generations. */

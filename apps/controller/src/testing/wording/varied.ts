@@ -1,6 +1,6 @@
 /** Turns a healthy report into a faulty one, by changing random fields within its schema. */
 import { problemCodes } from "@bulkhead/core/problems";
-import { sentence } from "@bulkhead/core/schema";
+import { programOutput, sentence } from "@bulkhead/core/schema";
 import type { Random } from "@bulkhead/testkit/random";
 import * as z from "zod";
 
@@ -44,7 +44,7 @@ export function varied<T>(schema: z.ZodType<T>, healthy: T, { random, text, outp
           : value
         : vary(field.def.innerType, value ?? undefined, key);
     }
-    if (field === sentence) return key === "healthText" ? output : text;
+    if (field === sentence || field === programOutput) return key === "healthText" ? output : text;
     if (field instanceof z.ZodString) return value ?? random.pick(names[key] ?? ["db-1", "db-2"]);
     if (value !== undefined && (!isChanged || /^(at|hostId|table)$/.test(key))) return value;
     if (field instanceof z.ZodEnum) return random.pick(field.options);
