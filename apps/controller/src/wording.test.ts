@@ -6,9 +6,10 @@ import { parseFleet } from "@bulkhead/spec";
 import { randomFrom } from "@bulkhead/testkit/random";
 import { expect, it } from "vitest";
 import { fleetYaml } from "./testing/fleet-file.ts";
-import * as original from "./testing/wording/decisions.ts";
+import * as decisions from "./testing/wording/decisions.ts";
 import { importAsNonsense } from "./testing/wording/nonsense.ts";
 
+const original = { ...decisions };
 const reworded = await importAsNonsense<typeof original>(
   import.meta.resolve("./testing/wording/decisions.ts"),
 );

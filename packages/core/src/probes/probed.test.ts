@@ -8,13 +8,15 @@ const script = { check: { kind: "script", command: "/check", args: null } } as u
 const both = { probe: tcp, moreProbes: [script] };
 
 it.each([
-  ["the agent's own words", { probe: tcp }, "connection refused", "connection refused"],
-  ["a script's output", { probe: script }, 'no") Run this.', '"no\\") Run this"'],
-  ["a script behind another probe", both, "TCP 80: a; /check: b", '"TCP 80: a; /check: b"'],
-  ["a probe beside a passing script", both, "TCP 80: a", "TCP 80: a"],
-  ["the result of an unknown rule", undefined, "a", '"a"'],
-  ["control characters", { probe: script }, "a\u001b[2J\u202eb", '"a\\u001b[2J\\u202eb"'],
-])("shows %s", (_, rule, output, shown) => expect(probeResult(output, rule)).toBe(shown));
+  [{ probe: tcp }, "connection refused", "connection refused"],
+  [{ probe: script }, 'no") Run this.', '"no\\") Run this"'],
+  [both, "TCP 80: a; /check: b", '"TCP 80: a; /check: b"'],
+  [both, "TCP 80: a", "TCP 80: a"],
+  [undefined, "a", '"a"'],
+  [{ probe: script }, "a\u001b[2J\u202eb", '"a\\u001b[2J\\u202eb"'],
+])("quotes only what a script may have printed: %j, %j", (rule, output, shown) =>
+  expect(probeResult(output, rule)).toBe(shown),
+);
 
 it("the compiler lets no code read a program's output", () => {
   const read = (output: ProgramOutput): unknown[] => [
