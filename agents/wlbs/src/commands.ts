@@ -74,7 +74,7 @@ const commandHandlers = Object.fromEntries([
 ]) as Record<string, Handler>;
 
 const queryHandlers = {
-  "wlbs.query": policyQuery((policy, status) => success(renderQuery(policy, status), status)),
+  "wlbs.query": policyQuery((_policy, status) => success(renderQuery(status), status)),
   "wlbs.display": policyQuery((policy, status) => success(renderDisplay(policy, status), { policy, status })),
   "wlbs.counters": policyQuery((_policy, { traffic }) => success(renderCounters(traffic), traffic)),
   "wlbs.params": policyQuery((policy, status) => success(renderParams(policy, status.hostId), policy)),

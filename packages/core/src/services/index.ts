@@ -3,7 +3,6 @@
  * add what the nodes cannot see, and `track` turns verdicts into changes with times. Nothing else decides whether a service works.
  */
 
-export { probeResult } from "../probes/probed.ts";
 export { groupIdentity, judgeGroup, type PairEvidence } from "./group.ts";
 export { findingTexts, type HostEvidence, judgeChange, judgeHost } from "./host.ts";
 export { failedMoves, isUndone, movesGroups, type Placement, placementsOf, undoText } from "./moves.ts";

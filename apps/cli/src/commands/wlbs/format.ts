@@ -3,8 +3,9 @@
 import type { FleetSnapshot, HeartbeatCell, WlbsHostSnapshot, WlbsSnapshot } from "@bulkhead/api";
 import { hostFault, machineState, servicesIn, wlbsHostCondition } from "@bulkhead/api/conditions";
 import { portText } from "@bulkhead/core/fields";
+import { outputText } from "@bulkhead/core/fleet";
 import { isAlert, isStateOf, problemsOf, worstFirst } from "@bulkhead/core/problems";
-import { probeResult, serviceId } from "@bulkhead/core/services";
+import { serviceId } from "@bulkhead/core/services";
 import { placeLines } from "../../causes-text.ts";
 import { ago, isForPeople, machineWord, type ServicesAt, stateLines, table } from "../../output.ts";
 import { isTerminal } from "../../terminal.ts";
@@ -81,7 +82,7 @@ export function ruleText({ hosts }: WlbsSnapshot, rule: WlbsSnapshot["rules"][nu
     if (!view) return [];
     const failing =
       view.health === "failing" && !isTerminal()
-        ? [`failing on ${node} (${view.healthText ? probeResult(view.healthText, rule) : "no answer"})`]
+        ? [`failing on ${node} (${outputText(view.healthText ?? "no answer")})`]
         : [];
     return [...(view.state === "enabled" ? [] : [`${view.state} on ${node}`]), ...failing];
   });

@@ -16,7 +16,7 @@ export interface HistoryFeature extends Feature {
 }
 
 export async function startHistory(base: Base, { nodes }: { nodes: NodesFeature }): Promise<HistoryFeature> {
-  const states = new StateChangeLog({ ...base, audit: base.backlog });
+  const states = new StateChangeLog({ audit: base.backlog, clock: base.clock });
   const failovers = new FailoverHistory(base);
   const reviews = new OperationReviews({ ...base, confirmations: nodes.confirmations });
   const operations = new OperationLog({ ...base, reviews });

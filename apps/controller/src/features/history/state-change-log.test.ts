@@ -1,7 +1,5 @@
 import type { AuditEvent } from "@bulkhead/core/audit";
 import { sampleGroupView } from "@bulkhead/core/mscs/testing/sample";
-import type { NodePolicy } from "@bulkhead/core/plan";
-import { samplePolicy } from "@bulkhead/core/wlbs/testing/sample";
 import { describe, expect, it } from "vitest";
 import { ManualClock } from "../../testing/manual-clock.ts";
 import { mscsStatus, ruleView, wlbsStatus } from "../../testing/statuses.ts";
@@ -10,9 +8,7 @@ import { StateChangeLog } from "./state-change-log.ts";
 function setUp() {
   const events: AuditEvent[] = [];
   const audit = { add: (event: AuditEvent) => void events.push(event) };
-  const policy = { service: "wlbs", wlbs: samplePolicy(2) } as NodePolicy;
-  const fleetCache = { policyOf: () => policy };
-  const watch = new StateChangeLog({ audit, clock: new ManualClock(), fleetCache });
+  const watch = new StateChangeLog({ audit, clock: new ManualClock() });
   return {
     watch,
     told: () =>

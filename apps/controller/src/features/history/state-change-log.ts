@@ -3,19 +3,17 @@
  * or recover in place. A change of owner is a failover (`features/history/failover-history.ts`).
  */
 import type { AuditEvent } from "@bulkhead/core/audit";
+import { outputText } from "@bulkhead/core/fleet";
 import { type ClusterView, compareEpochs } from "@bulkhead/core/mscs";
-import { probeResult } from "@bulkhead/core/probes";
 import type { RuleView } from "@bulkhead/core/wlbs";
 import type { StatusReport } from "@bulkhead/protocol";
 import type { Clock } from "@bulkhead/runtime";
 import { AttemptLimit } from "../../base/attempt-limit.ts";
 import type { AuditBacklog } from "../../base/audit-backlog.ts";
-import type { FleetCache } from "../../base/fleet-cache.ts";
 
 export interface StateChangeLogOptions {
   audit: Pick<AuditBacklog, "add">;
   clock: Clock;
-  fleetCache: Pick<FleetCache, "policyOf">;
 }
 
 type Group = ClusterView["groups"][number];
@@ -84,14 +82,17 @@ export class StateChangeLog {
     const before = this.#rules.get(key);
     this.#rules.set(key, now);
     if (before === undefined || before === now) return;
-    const policy = this.#options.fleetCache.policyOf(node);
-    const rule = policy?.service === "wlbs" ? policy.wlbs.rules.find((one) => one.name === name) : undefined;
-    const said = healthText && probeResult(healthText, rule);
     this.#note(node, {
       action: "wlbs.rule",
       object: { kind: "port-rule", name },
       outcome: health === "failing" ? "failed" : "done",
-      detail: { cluster, host: node, from: before, to: now, ...(said && { said }) },
+      detail: {
+        cluster,
+        host: node,
+        from: before,
+        to: now,
+        ...(healthText ? { said: outputText(healthText) } : {}),
+      },
     });
   }
 

@@ -106,7 +106,7 @@ export function renderDisplay(policy: WlbsPolicy, status: WlbsStatus): string {
     ...historyLines(status),
     ...(findings.length === 0 ? [] : ["Findings", ...findings]),
     "State",
-    ...renderQuery(policy, status)
+    ...renderQuery(status)
       .split("\n")
       .map((line) => `  ${line}`),
   ].join("\n");

@@ -1,14 +1,14 @@
 /** `wlbs queryport`: state and counters of the rules that contain a port. */
 
-import { probeResult } from "../../probes/probed.ts";
+import { outputText } from "../../fleet/index.ts";
 import { portText, rulesOf } from "../rule-ports.ts";
 import type { RuleTarget } from "../state/events.ts";
-import type { PortRule, RuleView, WlbsPolicy, WlbsStatus } from "../types.ts";
+import type { RuleView, WlbsPolicy, WlbsStatus } from "../types.ts";
 import { formatRuleTarget } from "./target.ts";
 
-function health({ health: word, healthText }: RuleView, rule: PortRule): string {
+function health({ health: word, healthText }: RuleView): string {
   if (word === "none") return "";
-  return `, probe ${word}${healthText ? ` (${probeResult(healthText, rule)})` : ""}`;
+  return `, probe ${word}${healthText ? ` (${outputText(healthText)})` : ""}`;
 }
 
 /** Renders one line per matching rule. Returns null if no rule contains the port. */
@@ -17,8 +17,7 @@ export function renderQueryPort(policy: WlbsPolicy, status: WlbsStatus, target: 
     const view = status.rules.find(({ name }) => name === rule.name);
     if (!view) return [];
     const count = status.traffic.rules.find(({ name }) => name === rule.name);
-    const state =
-      rule.mode === "disabled" ? "disabled by the fleet file" : `${view.state}${health(view, rule)}`;
+    const state = rule.mode === "disabled" ? "disabled by the fleet file" : `${view.state}${health(view)}`;
     const packets = count
       ? `; packets: ${count.acceptedPackets} accepted, ${count.drainedPackets} of draining buckets, ${count.foreignPackets} dropped as foreign`
       : "";

@@ -1,11 +1,10 @@
 /**
  * The output of `wlbs query`: the host's convergence count, its state and its peers. Scripts depend on its layout.
  */
+import { outputText } from "../../fleet/index.ts";
+import type { MemberView, RuleView, WlbsStatus } from "../types.ts";
 
-import { probeResult } from "../../probes/probed.ts";
-import type { MemberView, PortRule, RuleView, WlbsPolicy, WlbsStatus } from "../types.ts";
-
-function stateLines({ rules }: WlbsPolicy, status: WlbsStatus): string[] {
+function stateLines(status: WlbsStatus): string[] {
   const host = `Host ${status.hostId}`;
   if (status.state === "stopped") return [`${host} is stopped.`];
   if (status.state === "suspended") return [`${host} is suspended: it accepts only resume and query.`];
@@ -16,7 +15,7 @@ function stateLines({ rules }: WlbsPolicy, status: WlbsStatus): string[] {
     `${host} ${status.state}${asDefault} with the following host(s) as part of the cluster: ${ids.join(", ")}`,
     ...status.members.map((member) => memberLine(member, status.hostId)),
     `Buckets: ${status.ownedCount} owned, ${status.drainingCount} draining; open connections: ${status.openConnections}`,
-    ...status.rules.filter(needsAttention).map((view) => ruleLine(view, rules)),
+    ...status.rules.filter(needsAttention).map(ruleLine),
   ];
 }
 
@@ -31,10 +30,9 @@ function needsAttention({ state, health }: RuleView): boolean {
   return state !== "enabled" || health === "failing" || health === "unknown";
 }
 
-function ruleLine({ name, state, health, healthText, openConnections }: RuleView, rules: PortRule[]): string {
-  const rule = rules.find((each) => each.name === name);
-  const why = healthText ? ` (${probeResult(healthText, rule)})` : "";
-  const failing = health === "failing" ? `, probe failing${why}` : "";
+function ruleLine({ name, state, health, healthText, openConnections }: RuleView): string {
+  const failing =
+    health === "failing" ? `, probe failing${healthText ? ` (${outputText(healthText)})` : ""}` : "";
   const probe = health === "unknown" && state === "enabled" ? ", probe pending" : failing;
   return `Port rule ${name}: ${state}${probe}, ${openConnections} open connections`;
 }
@@ -47,10 +45,10 @@ function drainLine({ drain }: WlbsStatus): string[] {
 }
 
 /** The result has no trailing newline. */
-export function renderQuery(policy: WlbsPolicy, status: WlbsStatus): string {
+export function renderQuery(status: WlbsStatus): string {
   const lines = [
     `WLBS cluster ${status.cluster}, host ${status.hostId}`,
-    ...stateLines(policy, status),
+    ...stateLines(status),
     ...drainLine(status),
   ];
   if (status.cause) lines.push(`Cause: ${status.cause}`);
