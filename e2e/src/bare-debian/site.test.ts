@@ -65,6 +65,7 @@ import {
   startEndlessQuery,
   whileWriting,
 } from "../replicated/pair.ts";
+import { waitForRest } from "../replicated/rest.ts";
 import { restoreToPointInTime, returnInWrongOrder } from "../replicated/scenarios.ts";
 import { data, installed, lab, until, vip } from "../system.ts";
 
@@ -265,6 +266,19 @@ describe.skipIf(!hasRelease)(suite, () => {
       expect(await servers()).toEqual(before);
     });
 
+    it("the checks rest, until Pacemaker logs a changed attribute", async () => {
+      const request = "attrd_updater --private --name bulkhead-request-sql.db";
+      for (const node of pair) {
+        await waitForRest();
+        await sh(node, `${request} --update check`);
+        // A rest lasts a minute.
+        await expect
+          .poll(() => sh(node, `${request} --query || :`), { timeout: 20_000 })
+          .not.toContain("check");
+      }
+      await waitForRest();
+    });
+
     it("the replica takes over after a power loss, with every commit, and resets the newest client", async () => {
       const { primary, replica } = await protectedPair();
       await whileWriting(async () => {
@@ -295,6 +309,7 @@ describe.skipIf(!hasRelease)(suite, () => {
       );
       await cli(0, "mscs", "online", "data:sql");
       expect((await protectedPair()).primary).toBe(primary);
+      await waitForRest();
       await whileWriting(() =>
         inject({ ...database, kind: "replicatedPostgresql", disk: "/mnt" }, "stalled disk", "recovered"),
       );

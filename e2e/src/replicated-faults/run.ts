@@ -10,7 +10,8 @@ import {
 } from "../faults/observers.ts";
 import type { WatchReport } from "../faults/watched-resources.ts";
 import { groupOwner, pair, pairView } from "../fleet.ts";
-import { bulkhead, inNode, lab, until } from "../system.ts";
+import { waitForRest } from "../replicated/rest.ts";
+import { bulkhead, lab, until } from "../system.ts";
 import { type Fault, movesEnded, pairNodes, peerOf, type Role, witness } from "./faults.ts";
 import { isProtected, type Recovery, recover } from "./recovery.ts";
 import type { Scenario } from "./scenario.ts";
@@ -122,7 +123,7 @@ export async function runScenario(scenario: Scenario, isFenced: boolean): Promis
 /** Carries out the admin action, if any, and resolves with the primary after it. */
 async function administer({ scenario: { admin, isIdle }, writer }: Run, primary: string): Promise<string> {
   await writer.setIdle(isIdle);
-  if (isIdle) await awaitRest();
+  if (isIdle) await waitForRest();
   if (admin === null) return primary;
   await admin.action.apply(nodeOf(admin.target, primary));
   await delay(admin.pauseMs);
@@ -130,18 +131,6 @@ async function administer({ scenario: { admin, isIdle }, writer }: Run, primary:
   await commit(writer);
   await writer.setIdle(isIdle);
   return findPrimary();
-}
-
-/** The next change must then be noticed by a check that is resting (docs/internals/decisions/0025). */
-async function awaitRest(): Promise<void> {
-  const rest = "/run/resource-agents/bulkhead-sql.db.rest";
-  const test = ["test", "-s", rest, "-a", "/run/bulkhead/unchanged-sql.db", "-nt", rest];
-  for (const node of pairNodes)
-    await until(
-      `the checks on ${node} to rest`,
-      async () => (await inNode(node, test)).code === 0 || null,
-      60_000,
-    );
 }
 
 async function commit(writer: PooledWriter): Promise<void> {

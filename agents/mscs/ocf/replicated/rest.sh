@@ -52,7 +52,8 @@ rest_if_settled() {
   [ "$decision:$stalled:${witness:-ready}" = eligible:0:ready ] || [ "$fact_mode:$decision:$stalled" = asynchronous:done:0 ] || return 0
   [ -z "$need$risk$outage$silence$start_error$unusable$disk_fault$write_error$is_full$stuck_at$is_unreported" ] || return 0
   # The primary does not look for a request in every check.
-  [ "${request-unread}" = '' ] && [ ! -e "$state/since-role" ] && [ ! -d "$data.unarchived" ] || return 0
+  case "${request-unread}" in unread | check | promote | recopy) return 0 ;; esac
+  [ ! -e "$state/since-role" ] && [ ! -d "$data.unarchived" ] || return 0
   is_log_in_use && [ -s "$state/watched" ] || return 0
   asked=''
   [ "$arbiter" != witness ] || { read_witness; asked="$witness_address $instance $term $me"; }
