@@ -128,6 +128,21 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL at rest", { timeout: 120_00
     expect(await sql("first", "DROP DATABASE postgres; CREATE DATABASE postgres", "template1")).toBe("");
   });
 
+  it("does not rest while it times a slow write, to which the next one would add up", async () => {
+    // A lease on the file holds up the next write test for longer than a check's interval.
+    const slowWrite = `python3 -I - <<'END'
+import fcntl, os, signal, time
+signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGIO])
+fcntl.fcntl(os.open("data/pg_wal/bulkhead.write-test", os.O_RDONLY), fcntl.F_SETLEASE, fcntl.F_RDLCK)
+signal.sigtimedwait([signal.SIGIO], 10)
+time.sleep(1.5)
+END`;
+    expect(await nodes.first.admin(slowWrite)).toBe("");
+    await rest();
+    const timer = readFileSync(`${nodes.home}/1/run/bulkhead-sql.db.symptom-stall`, "utf8");
+    expect(timer).toMatch(/^\d+ $/m);
+  });
+
   it("keeps renewing the lease if its nft hangs", async () => {
     const renewer = readFileSync(`${nodes.home}/1/run/bulkhead-sql.db.d/renewer`, "utf8").trim();
     const children = () =>

@@ -66,7 +66,7 @@ check_primary() {
 }
 
 is_primary_settled() {
-  [ "$ready:$steering:$stream:$replica_lag:$replica_lag_seconds:$is_wal_awaited:$waiter" = yes:confirmed:current:0:0:f: ] || return 1
+  [ "$ready:$steering:$stream:$replica_lag:$replica_lag_seconds" = yes:confirmed:current:0:0 ] || return 1
   case "$fact_mode:$standing:$fact_offer:$peer_standing:$peer_ready" in
     synchronous:shared:open:replica:yes | asynchronous:sole:none:replica:* | asynchronous:forced:none:replica:*) ;;
     *) return 1 ;;

@@ -47,13 +47,20 @@ note_check() {
   echo "$now $OCF_RESKEY_CRM_meta_interval" >"$state/checked"
 }
 
-# rest_if_settled SQL: the statement must stay true. A timer that is running needs the next full check.
+# Only the next full check can find that a suspicion has ended, or that it has lasted.
+is_any_timer_running() {
+  for timer in "$state"/value-*; do ! recall timed "${timer##*/}" || [ -z "$timed" ] || return 0; done
+  [ ! -s "$symptoms-stall" ] || { read -r _ timed <"$symptoms-stall" && [ -n "$timed" ] && return 0; }
+  [ -e "$state/since-role" ]
+}
+
+# rest_if_settled SQL: the statement must stay true.
 rest_if_settled() {
-  [ "$decision:$stalled:${witness:-ready}" = eligible:0:ready ] || [ "$fact_mode:$decision:$stalled" = asynchronous:done:0 ] || return 0
-  [ -z "$need$risk$outage$silence$start_error$unusable$disk_fault$write_error$is_full$stuck_at$is_unreported" ] || return 0
+  [ "$decision:${witness:-ready}" = eligible:ready ] || [ "$fact_mode:$decision" = asynchronous:done ] || return 0
+  [ -z "$need$risk$outage$silence$start_error$unusable$disk_fault$write_error$is_full$is_unreported" ] || return 0
   # The primary does not look for a request in every check.
   case "${request-unread}" in unread | check | promote | recopy) return 0 ;; esac
-  [ ! -e "$state/since-role" ] && [ ! -d "$data.unarchived" ] || return 0
+  ! is_any_timer_running && [ ! -d "$data.unarchived" ] || return 0
   is_log_in_use && [ -s "$state/watched" ] || return 0
   asked=''
   [ "$arbiter" != witness ] || { read_witness; asked="$witness_address $instance $term $me"; }
