@@ -54,7 +54,11 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL at rest", { timeout: 120_00
     await Promise.all([witness.start(), nodes.first.admin("initdb --no-sync data")]);
     await onPrimary(`ip addr add ${address}/24 dev eth0
       mkdir ${nodes.home}/1/run; echo eth0 >${nodes.home}/1/run/bulkhead-address-${address}`);
+    await sh(`cd ${nodes.home}; install -o postgres -m 600 keys/data.crt 1/data/server.crt
+      install -o postgres -m 600 keys/data.key 1/data/server.key; echo 'ssl = on' >>1/data/postgresql.conf`);
     for (const side of sides) {
+      nodes[side].configure("tls_ca_file", `${nodes.home}/keys/ca.crt`);
+      nodes[side].configure("tls_name", "data");
       nodes[side].configure("CRM_meta_bulkhead_arbiter", "witness");
       nodes[side].configure("CRM_meta_bulkhead_leased", address);
       watchers.set(side, nodes[side].startWatcher());

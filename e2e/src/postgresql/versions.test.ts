@@ -2,6 +2,7 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import { pair } from "../fleet.ts";
 import { instance, nodes, patience, protectedPair, sh, sql } from "../replicated/pair.ts";
+import { waitForRest } from "../replicated/rest.ts";
 import {
   command,
   configure,
@@ -57,6 +58,7 @@ describe.for(layouts)("PostgreSQL $version in the layout of $family", (layout) =
       version,
     ]);
     expect(await unloggedRows()).toBe("100");
+    await waitForRest();
   });
 
   it.for([

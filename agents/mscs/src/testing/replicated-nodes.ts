@@ -9,7 +9,8 @@ import { shellProgram } from "./ocf-agent.ts";
 
 const versions = "/usr/lib/postgresql";
 const [version] = existsSync(versions) ? readdirSync(versions) : [];
-const programs = `${versions}/${version}/bin`;
+/** The variable names the programs of another version. */
+const programs = process.env["BULKHEAD_TEST_POSTGRES"] ?? `${versions}/${version}/bin`;
 const agent = join(import.meta.dirname, "../../ocf/replicated-postgresql");
 const watcher = join(import.meta.dirname, "rest-watcher-program.ts");
 
