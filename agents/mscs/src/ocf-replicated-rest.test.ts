@@ -132,6 +132,17 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL at rest", { timeout: 120_00
     expect(await sql("first", "DROP DATABASE postgres; CREATE DATABASE postgres", "template1")).toBe("");
   });
 
+  it("logs in again after an admin has terminated the session, and leaves when connections get scarce", {
+    tags: "long",
+  }, async () => {
+    const session = "FROM pg_stat_activity WHERE application_name = 'bulkhead-agent'";
+    expect(await sql("first", `SELECT bool_or(pg_terminate_backend(pid)) ${session}`)).toBe("t");
+    await soon(() => sql("first", `SELECT count(*) ${session}`)).toBe("1");
+    const load = nodes.first.admin("echo '\\sleep 12 s' | pgbench -n -c 85 -t 1 -f - postgres");
+    await soon(() => sql("first", `SELECT count(*) ${session}`)).toBe("0");
+    expect(await load).toContain("85/85");
+  });
+
   it("does not rest while it times a slow write, to which the next one would add up", async () => {
     // A lease on the file holds up the next write test for longer than a check's interval.
     const slowWrite = `python3 -I - <<'END'
