@@ -2,7 +2,8 @@
  * Runs external programs without a shell, with a fixed PATH and locale, and with limits on time and output.
  * XML is always passed on stdin, never in arguments.
  */
-import { spawn } from "node:child_process";
+import { type ChildProcessByStdio, spawn } from "node:child_process";
+import type { Readable, Writable } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { MissingToolError, PacemakerError } from "../errors.ts";
 
@@ -72,6 +73,13 @@ const start: Execute = (command, args, options = {}) =>
     child.stdin.on("error", () => {});
     child.stdin.end(options.stdin ?? "");
   });
+
+export type Dialog = ChildProcessByStdio<Writable, Readable, null>;
+
+/** Starts a program that answers on stdout for as long as its stdin is open. The caller limits its time. */
+export function startDialog(command: string, args: readonly string[]): Dialog {
+  return spawn(command, args, { env: environment, stdio: ["pipe", "pipe", "ignore"] });
+}
 
 /** Like `execute`, but rejects with the tool's error output on a nonzero exit code. */
 export async function executeOk(

@@ -1,7 +1,5 @@
 /** One psql that stays logged in to the local server while it is in use. The agent's own process cannot log in as postgres. */
-import { type ChildProcessByStdio, spawn } from "node:child_process";
-import type { Readable, Writable } from "node:stream";
-import { searchPath } from "@bulkhead/pacemaker";
+import { type Dialog, startDialog } from "@bulkhead/pacemaker";
 import type { Clock } from "@bulkhead/runtime";
 import { becomePostgres } from "./access.ts";
 import { psqlCommand, type Server } from "./queries.ts";
@@ -11,7 +9,7 @@ const silenceMs = 3_000;
 
 export class Session {
   readonly #clock: Pick<Clock, "after">;
-  #psql: ChildProcessByStdio<Writable, Readable, null> | null = null;
+  #psql: Dialog | null = null;
   #prepared: string[] = [];
   #waiting: ((answer: string | null) => void)[] = [];
   #cancelTimeout = (): void => {};
@@ -27,8 +25,7 @@ export class Session {
     // The server then ends the session of an agent that is frozen.
     const options = server.major >= 14 ? [`idle_session_timeout=${silenceMs + 1_000}`] : [];
     const args = [...becomePostgres, ...psqlCommand(server, "postgres", options), "--set=ON_ERROR_STOP=1"];
-    const env = { PATH: searchPath.join(":"), LC_ALL: "C" };
-    const psql = spawn("setpriv", args, { env, stdio: ["pipe", "pipe", "ignore"] });
+    const psql = startDialog("setpriv", args);
     this.#psql = psql;
     const close = (): void => void (this.#psql === psql && this.close());
     psql.on("error", close).on("close", close).stdin.on("error", close);
