@@ -127,12 +127,16 @@ describe("unicast heartbeats", () => {
         ["web-1", "web-2"].map((node) => cluster.started(node, secrets, overMulticast(2))),
       );
       await cluster.pass(3_000);
-      for (const policy of [overUnicast(2), overMulticast(2), overUnicast(2)]) {
+      for (const isUnicast of [true, false, true]) {
+        const policy = isUnicast ? overUnicast(2) : overMulticast(2);
         await hosts[0]?.module.apply(policy, secrets);
         await neverTwice(cluster, hosts, 6_500);
         expect(problems(hosts).filter((kind) => kind !== "policy-differs")).toEqual([]);
         await hosts[1]?.module.apply(policy, secrets);
-        await neverTwice(cluster, hosts, 1_500);
+        for (let passed = 0; passed < 1_500; passed += 100) {
+          await neverTwice(cluster, hosts, 100);
+          if (isUnicast || !isDropped) expect(problems(hosts)).not.toContain("beats-blocked");
+        }
       }
       expect(problems(hosts)).toEqual([]);
       const multicastCount = cluster.segment.sent.length;

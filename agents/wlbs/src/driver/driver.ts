@@ -63,8 +63,7 @@ export class WlbsDriver implements Driver {
   #isSleepScheduled = false;
   /** The claims and probe frames last reported to the state machine. */
   #lastSeen = "";
-  /** The hosts with blocked heartbeats, as last reported to the state machine. */
-  #lastBlocked = "[]";
+  #wasAnyBlocked = false;
   /** State changes during shutdown were not requested by the admin, so they are not persisted. */
   #isStopping = false;
 
@@ -362,9 +361,9 @@ export class WlbsDriver implements Driver {
         (seen) => seen.from === address && seen.agoMs < blockedMs(this.#timing?.periodMs ?? 0),
       ),
     }));
-    const blocked = JSON.stringify(from);
-    if (blocked !== this.#lastBlocked) this.#machine.dispatch({ kind: "blocked", from });
-    this.#lastBlocked = blocked;
+    // Repeated, because it counts only while both hosts have the same policy.
+    if (from.length > 0 || this.#wasAnyBlocked) this.#machine.dispatch({ kind: "blocked", from });
+    this.#wasAnyBlocked = from.length > 0;
   }
 
   #reportRejected(): void {

@@ -1,4 +1,6 @@
 /** Handles events that only report observations: probe results, link state, other machines on the segment, and dropped heartbeats. */
+
+import { livePeers } from "../membership/peer-tracking.ts";
 import type { WlbsEvent } from "../state/events.ts";
 import type { Draft } from "../state/state.ts";
 
@@ -50,8 +52,16 @@ export function recordSeen(draft: Draft, event: WlbsEvent & { kind: "seen" }): v
   );
 }
 
-export function recordBlocked(draft: Draft, event: WlbsEvent & { kind: "blocked" }): void {
-  draft.s.seen.blockedFrom = event.from;
+/** Omits the hosts with another policy, which may have the unicast transport. */
+export function recordBlocked({ s, now }: Draft, event: WlbsEvent & { kind: "blocked" }): void {
+  const { newest } = s.policies;
+  const others = livePeers(s, now).flatMap(({ beat }) =>
+    beat.policyDigest === newest?.digest ? [] : beat.node,
+  );
+  const excused = newest?.policy.hosts.filter(({ node }) => others.includes(node)) ?? [];
+  s.seen.blockedFrom = event.from.filter(
+    ({ address }) => !excused.some((host) => host.dedicatedIp === address),
+  );
 }
 
 /** Keeps the counts from the last minute, to distinguish ongoing rejections from old ones. */

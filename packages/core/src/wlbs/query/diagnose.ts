@@ -256,12 +256,9 @@ const macBlocked: DiagnosticCheck = (e) => {
   );
 };
 
-function blockedPeers({ blockedFrom, policy, policyDigest, heard }: Evidence, isAtCard: boolean): string[] {
+function blockedPeers({ blockedFrom, policy }: Evidence, isAtCard: boolean): string[] {
   const from = blockedFrom.filter((host) => host.isAtCard === isAtCard).map(({ address }) => address);
-  const senders = policy.hosts.filter(({ dedicatedIp }) => from.includes(dedicatedIp));
-  // Another policy may have the unicast transport.
-  const others = heard.filter((host) => host.policyDigest !== policyDigest).map(({ node }) => node);
-  return senders.flatMap(({ node }) => (others.includes(node) ? [] : [node]));
+  return policy.hosts.flatMap(({ node, dedicatedIp }) => (from.includes(dedicatedIp) ? node : []));
 }
 
 const blockedByFirewall: DiagnosticCheck = (e) => {
