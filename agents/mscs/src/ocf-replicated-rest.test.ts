@@ -3,7 +3,7 @@ import type { ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { canRunNodes, type ReplicatedNodes, replicatedNodes, sh } from "./testing/replicated-nodes.ts";
 import { type TermWitness, termWitness } from "./testing/term-witness.ts";
 
@@ -37,6 +37,12 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL at rest", { timeout: 120_00
       await delay(1_000);
       if (!isChecking) return;
     }
+  }
+
+  async function nextCheck() {
+    const count = results.first.length;
+    await soon(() => results.first.length).toBeGreaterThan(count);
+    return results.first[count];
   }
 
   async function rest() {
@@ -82,17 +88,23 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL at rest", { timeout: 120_00
   it("is protected, and keeps resting after a commit", async () => {
     const states = ["replication", "witness"].map((name) => nodes.second.attribute(name));
     expect(states).toEqual(["synchronous", "ready"]);
-    const nextCheck = async () => {
-      const count = results.first.length;
-      await soon(() => results.first.length).toBeGreaterThan(count);
-      return results.first[count];
-    };
     await nextCheck();
     // A commit that is on its way during the observation causes a full check.
     await soon(async () => {
       expect(await sql("first", "INSERT INTO ledger VALUES (0)", "template1")).toBe("");
       return nextCheck();
     }).toEqual({ code: 8, isFull: false });
+  });
+
+  it("offers a rest after every check, so that a watcher that was late keeps its session", async () => {
+    watchers.get("first")?.kill("SIGSTOP");
+    onTestFinished(() => void watchers.get("first")?.kill("SIGCONT"));
+    const isOffered = async () => {
+      await nextCheck();
+      return readFileSync(`${nodes.home}/1/run/bulkhead-sql.db.d/checked`, "utf8") !== "";
+    };
+    const inARow = async () => [await isOffered(), await isOffered(), await isOffered(), await isOffered()];
+    await soon(inARow).toEqual([true, true, true, true]);
   });
 
   it("takes a request on both nodes", async () => {

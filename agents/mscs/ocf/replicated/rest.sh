@@ -58,8 +58,11 @@ is_any_timer_running() {
 rest_if_settled() {
   [ "$decision:${witness:-ready}" = eligible:ready ] || [ "$fact_mode:$decision" = asynchronous:done ] || return 0
   [ -z "$need$risk$outage$silence$start_error$unusable$disk_fault$write_error$is_full$is_unreported" ] || return 0
-  # The primary does not look for a request in every check.
-  case "${request-unread}" in unread | check | promote | recopy) return 0 ;; esac
+  case "${request-unread}" in
+    check | promote | recopy) return 0 ;;
+    # The primary does not look for a request in every check.
+    unread) [ "$state/since-request" -nt "$pacemaker_log" ] || return 0 ;;
+  esac
   ! is_any_timer_running && [ ! -d "$data.unarchived" ] || return 0
   is_log_in_use && [ -s "$state/watched" ] || return 0
   asked=''
