@@ -76,7 +76,7 @@ export async function restRows(
     goals,
   }: { figure: string; baseline: BenchPair; goals: { cpu: Limit; processes?: Limit } },
 ): Promise<Row[]> {
-  // What `bulkhead init` proposes for virtual machines.
+  // The preset that `bulkhead init` proposes for virtual machines.
   await deploy((yaml) => withTiming(yaml, "virtual"));
   await baseline.restore();
   for (const node of baseline.nodes) await inNode(node, ["systemctl", "stop", "bulkhead-agent"]);

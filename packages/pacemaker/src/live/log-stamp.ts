@@ -1,4 +1,4 @@
-/** Pacemaker logs every change of its state or of a node attribute, so a log that is unchanged stands in for a query. */
+/** Pacemaker logs every change of its state or of a node attribute, so an unchanged log makes a query unnecessary. */
 import { statSync } from "node:fs";
 import { uptime } from "node:os";
 

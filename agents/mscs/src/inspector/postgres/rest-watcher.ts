@@ -19,10 +19,10 @@ const idleMs = 500;
 const maxIntervalMs = 2_500;
 /** Only a login shows that the server still accepts one. */
 const loginMs = 10_000;
-/** As often as the resource agent asks. */
+/** The same interval as in the resource agent. */
 const witnessMs = 5_000;
 
-/** False if the session is in somebody's way, or a reload may have changed who can log in. */
+/** False if the session could block a client or a statement, or a reload may have changed who can log in. */
 const mayStay = `count(*) FILTER (WHERE backend_type = 'client backend')
     < 0.8 * (current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int)
   AND bool_and(CASE pid WHEN pg_backend_pid() THEN backend_start > pg_conf_load_time()
