@@ -42,6 +42,7 @@ export * from "./text/line-merge.ts";
 export * from "./text/log-line.ts";
 export * from "./text/lookalikes.ts";
 export * from "./text/masked-url.ts";
+export * from "./text/message.ts";
 export * from "./text/phrases.ts";
 export * from "./text/program-output.ts";
 export * from "./text/shell-word.ts";
