@@ -31,34 +31,36 @@ export const noNeeds: Needs = {
 /** Publishes this node's needs, if any, and returns the peer's, or null if they are unknown. */
 export type Exchange = (own: Needs | null) => Promise<Needs | null>;
 
-/** Asks Pacemaker only if the needs or its log have changed. */
-export function attributeExchange(run: Execute, place: { node: string; id: string }): Exchange {
-  const exchange = exchangeNow(run, place);
+/** Repeats an answer of Pacemaker while the needs and its log are unchanged. */
+export function attributeExchange(
+  run: Execute,
+  { node, id }: { node: string; id: string },
+  readStamp: () => string | null = logStamp,
+): Exchange {
+  const name = ["--name", `bulkhead-postgres-${id}`];
   let last: { key: string; atMs: number; peer: Needs | null } | null = null;
   return async (own) => {
-    const [stamp, atMs] = [logStamp(), performance.now()];
-    const key = JSON.stringify([stamp, own]);
-    if (stamp === null || last?.key !== key || atMs - last.atMs >= maxStampAgeMs)
-      last = { key, atMs, peer: await exchange(own) };
-    return last.peer;
+    const [stamp, atMs] = [readStamp(), performance.now()];
+    const value = Buffer.from(JSON.stringify({ node, needs: own })).toString("base64url");
+    const key = `${stamp} ${value}`;
+    if (stamp !== null && last?.key === key && atMs - last.atMs < maxStampAgeMs) return last.peer;
+    // This fails while the attribute is unset or Pacemaker is down.
+    const { code, stdout } = await run("attrd_updater", [...name, "--query", "--all"]);
+    const values = [...stdout.matchAll(/value="([\w-]+)"/g)].map(([, text = ""]) => text);
+    const isPublished = own === null || values.includes(value);
+    if (!isPublished) await run("attrd_updater", [...name, "--private", "--update", value]);
+    const peer = peerNeeds(values, node);
+    last = code === 0 && isPublished ? { key, atMs, peer } : null;
+    return peer;
   };
 }
 
-function exchangeNow(run: Execute, { node, id }: { node: string; id: string }): Exchange {
-  const name = ["--name", `bulkhead-postgres-${id}`];
-  return async (own) => {
-    // This fails while the attribute is unset or Pacemaker is down.
-    const { stdout } = await run("attrd_updater", [...name, "--query", "--all"]);
-    const values = [...stdout.matchAll(/value="([\w-]+)"/g)].map(([, value = ""]) => value);
-    const value = Buffer.from(JSON.stringify({ node, needs: own })).toString("base64url");
-    if (own !== null && !values.includes(value))
-      await run("attrd_updater", [...name, "--private", "--update", value]);
-    const peer = values
-      .map(
-        (text) =>
-          JSON.parse(Buffer.from(text, "base64url").toString()) as { node: string; needs: Partial<Needs> },
-      )
-      .find((item) => item.node !== node);
-    return peer ? { ...noNeeds, ...peer.needs } : null;
-  };
+function peerNeeds(values: readonly string[], node: string): Needs | null {
+  const peer = values
+    .map(
+      (text) =>
+        JSON.parse(Buffer.from(text, "base64url").toString()) as { node: string; needs: Partial<Needs> },
+    )
+    .find((item) => item.node !== node);
+  return peer ? { ...noNeeds, ...peer.needs } : null;
 }
