@@ -6,6 +6,7 @@
 import type { ToController } from "./link.ts";
 
 type Value = number | string;
+type StatusFrame = Extract<ToController, { type: "status" }>;
 
 export interface ShortReport {
   sentAt: number;
@@ -38,12 +39,13 @@ export class ReportShortener {
   /** Returns any other message unchanged, and also a pair's report, in which an unchanged timestamp is significant. */
   shorten(text: string): string {
     if (!isStatus(text)) return text;
-    const frame = JSON.parse(text) as Extract<ToController, { type: "status" }>;
-    const { at, status, stamp } = frame;
-    if (status.service !== "wlbs") {
+    // A pair's report need not be parsed.
+    const frame = text.includes('"service":"wlbs"') ? (JSON.parse(text) as StatusFrame) : null;
+    if (frame?.status.service !== "wlbs") {
       this.#lastFull = null;
       return text;
     }
+    const { at, status, stamp } = frame;
     // The numbers in these are not metrics.
     const { cluster, hostId, interface: nic, cause, epoch, convergenceCount, since, joinedAt } = status.wlbs;
     const state = JSON.stringify([

@@ -1,5 +1,4 @@
 /** Retries resources that failed to start on this node. `stepRetry` in core decides when. */
-import { networkInterfaces } from "node:os";
 import { errorText, getOwn } from "@bulkhead/core/fleet";
 import {
   awaitsRetry,
@@ -17,7 +16,7 @@ import {
 } from "@bulkhead/core/mscs";
 import { execute, type PacemakerActions } from "@bulkhead/pacemaker";
 import type { Clock, Logger } from "@bulkhead/runtime";
-import { resolveLocalInterfaces } from "../local-interfaces.ts";
+import { localInterfaces, resolveLocalInterfaces } from "../local-interfaces.ts";
 import { unsandboxed } from "../outside-sandbox.ts";
 
 /** Paths are checked only this often, because each check starts a transient unit. */
@@ -78,7 +77,7 @@ async function runRetryAction(
 /** The carrier is always checked. Paths are checked only while the resource is waiting for a retry. */
 function createPrerequisiteCheck(options: StartRetrierOptions) {
   const { node, clock, existing = existingPaths } = options;
-  const { hasCarrier = (nic) => getOwn(networkInterfaces(), nic) !== undefined } = options;
+  const { hasCarrier = (nic) => getOwn(localInterfaces(), nic) !== undefined } = options;
   const checked = new Map<string, { at: number; paths: Record<string, boolean> }>();
 
   return async (id: string, subject: RetrySubject): Promise<Record<string, boolean>> => {

@@ -281,11 +281,16 @@ class PairTracker implements Tracker {
   }
 
   #update(part: Partial<MscsStatus>): void {
-    const { pendingLinks: _, ...known } = this.#status;
+    const before = this.#status;
+    const { pendingLinks: _, ...known } = before;
     const pendingLinks = this.#options.pendingLinks?.() ?? null;
     const lastError = this.#error ?? this.#historyStore.problem();
     const next = { ...known, ...part, lastError, ...(pendingLinks === null ? {} : { pendingLinks }) };
-    if (JSON.stringify(next) === JSON.stringify(this.#status)) return;
+    const keys = [...Object.keys(next), "pendingLinks"] as (keyof MscsStatus)[];
+    // Comparing the whole status would serialize the view in every round.
+    const isSame = (key: keyof MscsStatus): boolean =>
+      next[key] === before[key] || JSON.stringify(next[key]) === JSON.stringify(before[key]);
+    if (keys.every(isSame)) return;
     this.#status = next;
     this.#options.context.onStatus();
   }

@@ -10,12 +10,12 @@ import {
   createDaemonWatch,
   type DaemonCheck,
   type DaemonState,
-  localAddresses,
   logStamp,
   type Subscription,
   subscribe,
 } from "@bulkhead/pacemaker";
 import type { Clock, Logger } from "@bulkhead/runtime";
+import { localInterfaces } from "../local-interfaces.ts";
 import { type AlertPaths, alertPaths, installAlerts } from "./alert-agent.ts";
 import { createAlertSpool } from "./alert-spool.ts";
 import { witnessState } from "./witness-state.ts";
@@ -160,7 +160,8 @@ function createPeriodicCheck(
 /** Excludes floating addresses, whose moves do not affect links or votes. */
 function fixedAddresses(policy: MscsPolicy | null): string[] {
   const floating = groupAddresses(policy?.groups ?? []);
-  return localAddresses().filter((address) => !floating.includes(address));
+  const own = Object.values(localInterfaces()).flatMap((rows = []) => rows.map(({ address }) => address));
+  return own.filter((address) => !floating.includes(address));
 }
 
 function isExpected(name: string, policy: MscsPolicy | null): boolean {

@@ -208,7 +208,7 @@ function networks(
 }
 
 /** Node.js lists only interfaces that are up and have a carrier. */
-export function localAddresses(): string[] {
+function localAddresses(): string[] {
   return Object.values(networkInterfaces()).flatMap((rows) => (rows ?? []).map(({ address }) => address));
 }
 
