@@ -30,6 +30,15 @@ it.each([
   },
 );
 
+it("names bash for a replicated database, whose lease is renewed by it", async () => {
+  const resources = [{ ...sampleCommon, type: "replicatedPostgresql", name: "db" }] as never;
+  const found = await missingHelperPrograms(
+    { ...policy, fencing: null, groups: [{ ...policy.groups[0]!, resources }] },
+    { distribution: distributionOf("ID=debian"), missing: without("bash") },
+  );
+  expect(found.map(({ fix }) => fix)).toEqual([expect.stringMatching(/install .* bash$/)]);
+});
+
 it("refuses a running node only for prerequisites that a new policy adds", async () => {
   await expect(
     checkPairNode({ ...withDisk, tokenMs: 5000 }, without("fuser"), withDisk),
