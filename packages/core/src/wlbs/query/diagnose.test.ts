@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { WlbsPolicy } from "../types.ts";
-import { diagnose, type Evidence, type HeardHost } from "./diagnose.ts";
+import { diagnose } from "./diagnose.ts";
+import type { Evidence, HeardHost } from "./diagnosis.ts";
 
 const policy: WlbsPolicy = {
   cluster: "web",
@@ -37,7 +38,6 @@ function heard(hostId: number, change: Partial<HeardHost> = {}): HeardHost {
 /** Host 1 of three, healthy for a minute. */
 function healthy(change: Partial<Evidence> = {}): Evidence {
   return {
-    now: 100_000,
     node: "web-1",
     hostId: 1,
     policy,

@@ -19,7 +19,7 @@ export interface HeardHost {
   sharesIdWith: string | null;
 }
 
-interface Rejected {
+export interface Rejected {
   reason: string;
   count: number;
   from: string;
@@ -29,7 +29,6 @@ interface Rejected {
 
 /** A host's state as plain data, collected by `query/evidence.ts`. */
 export interface Evidence {
-  now: number;
   node: string;
   hostId: number;
   policy: WlbsPolicy;
@@ -61,28 +60,3 @@ export interface Evidence {
 
 /** A problem without its start time. */
 export type Diagnosis = Omit<HostProblem, "since">;
-
-/** Checks for one kind of problem. */
-export type DiagnosticCheck = (evidence: Evidence) => Diagnosis[];
-
-interface DiagnosisText extends Pick<Diagnosis, "text" | "cure" | "peers" | "claim"> {
-  evidence?: string[];
-}
-
-export function error(kind: string, { evidence = [], ...rest }: DiagnosisText): Diagnosis {
-  return { kind, severity: "error", evidence, ...rest };
-}
-
-export function warning(kind: string, { evidence = [], ...rest }: DiagnosisText): Diagnosis {
-  return { kind, severity: "warn", evidence, ...rest };
-}
-
-export function nodeOf({ policy }: Evidence, hostId: number): string {
-  return policy.hosts.find((host) => host.hostId === hostId)?.node ?? `host ${hostId}`;
-}
-
-export function interfaceOf({ policy, hostId, link }: Evidence): string {
-  return (
-    link?.name ?? policy.hosts.find((host) => host.hostId === hostId)?.interface ?? "the cluster interface"
-  );
-}

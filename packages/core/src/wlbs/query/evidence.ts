@@ -5,7 +5,7 @@ import { duplicateOf } from "../membership/candidates.ts";
 import { hearsUs, livePeers } from "../membership/peer-tracking.ts";
 import { flagsOf, ownFlags } from "../membership/rule-flags.ts";
 import { policyFor, self, timing, type WlbsState } from "../state/state.ts";
-import { type Evidence, type HeardHost } from "./diagnose.ts";
+import type { Evidence, HeardHost } from "./diagnosis.ts";
 
 /**
  * The rejection reasons that occurred in the last minute. Ignores rejections from a cluster host that is heard again, since it only
@@ -107,7 +107,6 @@ export function evidenceOf(s: WlbsState, now: number): Evidence | null {
   if (!policies.newest || !s.identity.me || standing.stage === "stopped" || standing.stage === "leaving")
     return null;
   return {
-    now,
     node: s.identity.node,
     hostId: self(s).hostId,
     policy: policies.newest.policy,
