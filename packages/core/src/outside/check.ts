@@ -43,6 +43,7 @@ const check = z.strictObject({
   request,
 });
 export type OutsideCheck = z.infer<typeof check>;
+export type Endpoint = Pick<OutsideCheck, "address" | "port">;
 export const outsideChecks = z.array(check).max(checksPerCommandMax);
 
 const result = z.object({

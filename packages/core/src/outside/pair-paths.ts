@@ -1,5 +1,14 @@
 /** Validates the paths from the front hosts that use a pair to both of its nodes, before a failover needs them. */
-import { endpointText, formatList, inSubnet, outputText, parseCidr, usersOf } from "../fleet/index.ts";
+import {
+  defineMessages,
+  endpointText,
+  formatList,
+  inSubnet,
+  outputText,
+  parseCidr,
+  render,
+  usersOf,
+} from "../fleet/index.ts";
 import type { MscsPolicy, ValidationTest } from "../mscs/index.ts";
 import { clustersOf, linksIn, type Plan } from "../plan/index.ts";
 import type { CheckResult, OutsideCheck } from "./check.ts";
@@ -48,6 +57,41 @@ function nodeAddresses({ networks, nodes }: MscsPolicy, groupAddress: string): [
   );
 }
 
+type TriedPath = PairPath & { result: CheckResult };
+
+const testOf = (node: string) =>
+  ({
+    id: "network.client-paths",
+    category: "network",
+    title: "The front hosts reach the node",
+    node,
+  }) as const;
+
+const blockedText = ({ observer, check, service, result }: TriedPath): string =>
+  `${observer} cannot reach ${endpointText(check)} for ${service}: ${outputText(result.text)}.`;
+
+const say = defineMessages({
+  reached: (node: string, hosts: string[]): ValidationTest => ({
+    ...testOf(node),
+    result: "pass",
+    found: `from ${formatList(hosts)}`,
+    cure: null,
+  }),
+  untried: (node: string, hosts: string[]): ValidationTest => ({
+    ...testOf(node),
+    result: "skipped",
+    found: `${formatList(hosts)} could not try.`,
+    cure: "Connect and update their agents, and run the validation again.",
+  }),
+  blocked: (node: string, paths: TriedPath[], result: "fail" | "warning"): ValidationTest => ({
+    ...testOf(node),
+    result,
+    about: paths.map(({ observer, check }) => `${observer}:${check.port}`),
+    found: paths.slice(0, 32).map(blockedText).join("\n"),
+    cure: `Open the port on ${node}, and in any firewall between the tiers. Otherwise clients fail when the group runs on ${node}.`,
+  }),
+});
+
 /** `results` are in the order of `paths`, with null where the host could not be asked. */
 export function pairPathTests(
   paths: readonly PairPath[],
@@ -60,45 +104,21 @@ export function pairPathTests(
   // Nothing listens on the standby, so a refusal shows that the packet arrived.
   const blocked = tried.filter(({ result }) => result.outcome === "failed");
   const nodes = [...new Set(paths.map(({ node }) => node))];
-  return nodes.map((node): ValidationTest => {
-    const test = {
-      id: "network.client-paths",
-      category: "network",
-      title: "The front hosts reach the node",
-      node,
-    } as const;
+  const tests = nodes.map((node) => {
     const own = blocked.filter((path) => path.node === node);
     const hosts = (list: readonly PairPath[]) => [
       ...new Set(list.filter((path) => path.node === node).map(({ observer }) => observer)),
     ];
     const untried = hosts(paths).filter((host) => !hosts(tried).includes(host));
-    if (own.length === 0 && untried.length === 0)
-      return { ...test, result: "pass", found: `from ${formatList(hosts(tried))}`, cure: null };
     if (own.length === 0)
-      return {
-        ...test,
-        result: "skipped",
-        found: `${formatList(untried)} could not try.`,
-        cure: "Connect and update their agents, and run the validation again.",
-      };
+      return untried.length > 0 ? say("untried", node, untried) : say("reached", node, hosts(tried));
     // A firewall may allow only the groups' addresses. That is unlikely if the same host reaches the other node.
     const isOneSided = own.some(({ observer, check }) =>
       tried.some(
         (other) => other.observer === observer && other.check.port === check.port && !blocked.includes(other),
       ),
     );
-    return {
-      ...test,
-      result: isOneSided ? "fail" : "warning",
-      about: own.map(({ observer, check }) => `${observer}:${check.port}`),
-      found: own
-        .slice(0, 32)
-        .map(
-          ({ observer, check, service, result }) =>
-            `${observer} cannot reach ${endpointText(check)} for ${service}: ${outputText(result.text)}.`,
-        )
-        .join("\n"),
-      cure: `Open the port on ${node}, and in any firewall between the tiers. Otherwise clients fail when the group runs on ${node}.`,
-    };
+    return say("blocked", node, own, isOneSided ? "fail" : "warning");
   });
+  return tests.map(render);
 }

@@ -1,12 +1,14 @@
 /** Decides when and how one service is checked from outside, and what the results prove. The controller sends the checks. */
-import { endpointText, inSubnet, outputText, parseCidr } from "../fleet/index.ts";
-import type { OutsideEvidence, OutsideFailure, OutsideSummary } from "../services/index.ts";
+import { endpointText, groupBy, inSubnet, type Message, parseCidr, render } from "../fleet/index.ts";
+import type { OutsideEvidence, OutsideSummary } from "../services/index.ts";
 import type { BucketTable } from "../wlbs/index.ts";
-import type { CheckResult, OutsideCheck } from "./check.ts";
+import type { CheckResult, Endpoint, OutsideCheck } from "./check.ts";
 import { checkPort, SourcePorts } from "./source-ports.ts";
-import { type Endpoint, type OutsideTarget, pathKey, pathsOf } from "./targets.ts";
+import { type OutsideTarget, pathKey, pathsOf } from "./targets.ts";
+import { hint } from "./texts.ts";
 import {
   type Attempt,
+  hasPassed,
   isDelayed,
   lossyEndpoints,
   type Suspicion,
@@ -76,7 +78,7 @@ export class ServiceChecker {
   /** An endpoint of a group whose last round had a slow connection. Hosts measure their own packet loss. */
   #sampled: string | null = null;
   /** By observer and destination. */
-  readonly #sources = new Map<string, { address: string; ports: SourcePorts | null }>();
+  readonly #sources = new Map<string, { address: string; ports: SourcePorts }>();
   /** The latest of each observer and endpoint, by `pathKey`. */
   #attempts = new Map<string, Attempt[]>();
   #streaks = new Map<string, Streak>();
@@ -100,12 +102,9 @@ export class ServiceChecker {
     this.#nodes = nodes;
     this.#failingNodes = failing;
     this.#sampled = null;
-    for (const [key, list] of this.#attempts)
-      this.#attempts.set(
-        key,
-        list.filter(({ node }) => nodes.includes(node ?? "")),
-      );
-    this.#streaks = new Map([...this.#streaks].filter(([, { node }]) => nodes.includes(node)));
+    const isServing = ({ node }: { node: string | null }): boolean => nodes.includes(node ?? "");
+    for (const [key, list] of this.#attempts) this.#attempts.set(key, list.filter(isServing));
+    this.#streaks = new Map([...this.#streaks].filter(([, streak]) => isServing(streak)));
     this.recheck();
     return true;
   }
@@ -187,27 +186,23 @@ export class ServiceChecker {
   }
 
   /** Call it only if neither the nodes nor the table have changed during the round. */
-  end(round: Round, { now, results, servedAt }: RoundEnd): void {
+  end(round: Round, end: RoundEnd): void {
     const attempts = [...round.checks].flatMap(([observer, checks]) =>
       checks.flatMap((check, index) => {
-        const result = results.get(observer)?.[index];
-        return result ? [this.#attemptOf(round, { observer, check, result })] : [];
+        const result = end.results.get(observer)?.[index];
+        return result ? this.#attemptOf(round, observer, [check, result]) : [];
       }),
     );
-    const byPath = new Map<string, Attempt[]>();
-    for (const attempt of attempts) {
-      const key = pathKey(this.target, attempt.observer, attempt);
-      byPath.set(key, [...(byPath.get(key) ?? []), attempt]);
-      if (attempt.result.outcome === "passed") this.#paths.add(key);
-      if (attempt.result.isGreeted) this.#loggingPorts.add(attempt.port);
-    }
+    const byPath = groupBy(attempts, (attempt) => pathKey(this.target, attempt.observer, attempt));
+    for (const [key, list] of byPath) if (list.some(hasPassed)) this.#paths.add(key);
+    for (const { result, port } of attempts) if (result.isGreeted) this.#loggingPorts.add(port);
     const isCurrent = ([one]: Attempt[]) =>
       one &&
       this.#observers?.includes(one.observer) &&
-      (!round.checks.has(one.observer) || results.has(one.observer));
+      (!round.checks.has(one.observer) || end.results.has(one.observer));
     this.#attempts = new Map([...[...this.#attempts].filter(([, list]) => isCurrent(list)), ...byPath]);
     const votes = this.#votesOf(attempts);
-    this.#updateStreaks(votes, { at: round.at, now, servedAt });
+    this.#updateStreaks(votes, round, end);
     this.#sampled = this.#nextSampled(votes);
     // The first result of an observer only shows its address, so it has not covered every host yet.
     if (!this.#hasNewSource) this.#roundsSinceChange += 1;
@@ -221,10 +216,7 @@ export class ServiceChecker {
     return next && votes.some(({ result }) => result.isConnected) ? endpointText(next) : null;
   }
 
-  #attemptOf(
-    { at, table }: Round,
-    { observer, check, result }: { observer: string; check: OutsideCheck; result: CheckResult },
-  ): Attempt {
+  #attemptOf({ at, table }: Round, observer: string, [check, result]: [OutsideCheck, CheckResult]): Attempt {
     const { address, port, sourcePort } = check;
     const { front } = this.target;
     const attempt = { observer, address, port, at, result };
@@ -238,7 +230,7 @@ export class ServiceChecker {
       this.#hasNewSource ||= !this.#sources.has(key);
       this.#sources.set(key, { address: result.source, ports });
     }
-    const hostId = table && this.#sources.get(key)?.ports?.hostOf(table, sourcePort);
+    const hostId = table && this.#sources.get(key)?.ports.hostOf(table, sourcePort);
     return { ...attempt, node: front.policy.hosts.find((host) => host.hostId === hostId)?.node ?? null };
   }
 
@@ -253,10 +245,7 @@ export class ServiceChecker {
     );
   }
 
-  #updateStreaks(
-    votes: readonly Vote[],
-    { at, now, servedAt }: Pick<RoundEnd, "now" | "servedAt"> & { at: number },
-  ): void {
+  #updateStreaks(votes: readonly Vote[], { at }: Round, { now, servedAt }: RoundEnd): void {
     const { hasNamedObservers } = this.target;
     const voted = new Set(votes.map(suspicionKey));
     const unwatched = [...this.#streaks].filter(
@@ -299,77 +288,49 @@ export class ServiceChecker {
   #collect(): OutsideEvidence {
     const failures = [...this.#streaks.values()]
       .filter(({ isLasting, isDisproved }) => isLasting && !isDisproved)
-      .map(
-        ({ node, text, since, isConfirmed, isPartial, ...endpoint }): OutsideFailure => ({
-          node,
-          detail: `${endpointText(endpoint)}: ${text}`,
-          // On average, the fault began half a period before the first round that saw it.
-          since: since - checkPeriodMs / 2,
-          isConfirmed,
-          isPartial,
-        }),
+      .map(({ node, detail, since, isConfirmed, isPartial }) =>
+        // On average, the fault began half a period before the first round that saw it.
+        ({ node, detail, since: since - checkPeriodMs / 2, isConfirmed, isPartial }),
       );
     const votes = this.#votesOf(this.attempts);
     const certificates = votes.flatMap(({ node, result: { certificate } }) =>
       certificate ? [{ node, ...certificate }] : [],
     );
-    return { summary: this.#summary(votes, failures), failures, certificates };
+    return { summary: this.#summary(votes, failures.length > 0), failures, certificates };
   }
 
-  #summary(votes: readonly Vote[], failures: readonly OutsideFailure[]): OutsideSummary {
-    const { isOff, obstacle } = this.target;
-    const summary = (
-      state: OutsideSummary["state"],
-      hint: string | null = null,
-      uncovered: string[] = [],
-    ) => ({ state, hint, uncovered });
+  #summary(votes: readonly Vote[], isFailing: boolean): OutsideSummary {
+    const { isOff, obstacle, front, request, isConfigured, endpoints } = this.target;
     if (isOff) return summary("off");
     if (obstacle !== null || this.#nodes.length === 0) return summary("unchecked", obstacle);
-    if (failures.length > 0) return summary("failing");
+    if (isFailing) return summary("failing");
     const isUndecided =
       this.#roundsSinceChange === 0 ||
       [...this.#streaks.values()].some((one) => !one.isLasting && !one.isDisproved);
     if (isUndecided && this.hasWorked) return summary("pending");
-    const covered = new Set(
-      votes.filter(({ result }) => result.outcome === "passed").map(({ node }) => node),
-    );
+    const covered = new Set(votes.filter(hasPassed).map(({ node }) => node));
     if (covered.size === 0) return summary("unchecked", this.#whyUnchecked());
-    if (this.#isOnChangeOnly)
-      return summary(
-        "unchecked",
-        "Its server logs, and may ban, clients that connect without logging in, so it is checked only after a change.",
-      );
-    if (
-      this.target.request.kind === "tcp" &&
-      this.target.isConfigured &&
-      this.target.endpoints[0]?.port === 3306
-    )
-      return summary(
-        "passing",
-        "MySQL and MariaDB block an observer after 100 of these checks, unless skip_name_resolve is on.",
-      );
-    const uncovered = this.target.front ? this.#nodes.filter((node) => !covered.has(node)) : [];
-    return summary("passing", uncovered.length > 0 ? this.#whyUncovered() : null, uncovered);
+    if (this.#isOnChangeOnly) return summary("unchecked", hint("on-change-only"));
+    if (request.kind === "tcp" && isConfigured && endpoints[0]?.port === 3306)
+      return summary("passing", hint("mysql"));
+    const uncovered = front ? this.#nodes.filter((node) => !covered.has(node)) : [];
+    if (uncovered.length === 0) return summary("passing");
+    return {
+      ...summary("passing", hint(front?.rule.affinity === "none" ? "unreached" : "affinity")),
+      uncovered,
+    };
   }
 
-  #whyUncovered(): string {
-    return this.target.front?.rule.affinity === "none"
-      ? "No observer reaches these hosts."
-      : "With this affinity, each observer reaches only one host. To cover more hosts, name more nodes in outsideCheck.observers.";
-  }
-
-  #whyUnchecked(): string | null {
+  #whyUnchecked(): Message | null {
     if (this.#observers === null || this.#roundsSinceChange === 0) return null;
-    if (this.#observers.length === 0)
-      return "No observer is connected with an agent that supports outside checks. Update the agents of the other tier and of spare nodes.";
+    if (this.#observers.length === 0) return hint("none-connected");
     const [first] = this.attempts.toSorted((a, b) => Number(a.node === null) - Number(b.node === null));
-    if (!first) return "No observer has answered.";
-    if (this.attempts.every((one) => !this.#isAllowed(one.observer, one)))
-      return "The rule's sources exclude the observers. Add their addresses, or name other nodes in outsideCheck.observers.";
-    const fix =
-      first.result.isConnected || first.result.outcome === "skipped"
-        ? "Correct outsideCheck, or what it needs on the observers."
-        : "Allow these connections, or name other nodes in outsideCheck.observers. If clients fail too, check the network and the firewall.";
-    return `The observers' checks fail (${endpointText(first)}: ${outputText(first.result.text)}). ${fix}`;
+    if (!first) return hint("no-answer");
+    const isExcluded = this.attempts.every((one) => !this.#isAllowed(one.observer, one));
+    return isExcluded ? hint("excluded") : hint("never-passed", first, first.result);
   }
+}
+
+function summary(state: OutsideSummary["state"], why: Message | null = null): OutsideSummary {
+  return { state, hint: why && render(why), uncovered: [] };
 }

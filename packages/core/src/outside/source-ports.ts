@@ -3,16 +3,14 @@ import { type Affinity, type BucketTable, bucketOf, checkPorts } from "../wlbs/i
 
 /** One observer's address, as the hosts of one rule hash it. */
 export class SourcePorts {
-  readonly #address: string;
+  readonly #bucketOf: (port: number) => number;
   readonly #affinity: Affinity;
-  readonly #seed: number;
   /** By port, from the first check port. -1 until it is needed. */
   readonly #buckets = new Int16Array(checkPorts.count).fill(-1);
 
   constructor(address: string, { affinity, seed }: { affinity: Affinity; seed: number }) {
-    this.#address = address;
+    this.#bucketOf = (port) => bucketOf(affinity, { address, port }, seed);
     this.#affinity = affinity;
-    this.#seed = seed;
   }
 
   /** The ID of the host that gets a connection from this port. */
@@ -20,7 +18,7 @@ export class SourcePorts {
     const index = port - checkPorts.first;
     let bucket = this.#buckets[index] ?? -1;
     if (bucket < 0) {
-      bucket = bucketOf(this.#affinity, { address: this.#address, port }, this.#seed);
+      bucket = this.#bucketOf(port);
       this.#buckets[index] = bucket;
     }
     return table[bucket] ?? 0;

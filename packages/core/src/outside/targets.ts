@@ -1,5 +1,13 @@
 /** Derives from a plan how each service is checked from outside: its endpoints, its request and its observers. */
-import { findName, fnv1a, getOwn, httpExpectationOf, type OutsideSettings, usersOf } from "../fleet/index.ts";
+import {
+  findName,
+  fnv1a,
+  getOwn,
+  httpExpectationOf,
+  type Message,
+  type OutsideSettings,
+  usersOf,
+} from "../fleet/index.ts";
 import { groupAddresses, type MscsGroup, type MscsResource, serverPorts } from "../mscs/index.ts";
 import {
   clustersOf,
@@ -13,12 +21,8 @@ import {
 } from "../plan/index.ts";
 import { probedPorts } from "../probes/index.ts";
 import { addressesOf, hasPort, type PortRule, singlePortsOf, type WlbsPolicy } from "../wlbs/index.ts";
-import type { OutsideRequest } from "./check.ts";
-
-export interface Endpoint {
-  address: string;
-  port: number;
-}
+import type { Endpoint, OutsideRequest } from "./check.ts";
+import { hint } from "./texts.ts";
 
 export interface OutsideTarget {
   service: string;
@@ -34,8 +38,8 @@ export interface OutsideTarget {
   /** The admin set a port or a request, and so accepts regular connections to any server. */
   isConfigured: boolean;
   isOff: boolean;
-  /** Why it cannot be checked, as sentences. */
-  obstacle: string | null;
+  /** Why it cannot be checked. */
+  obstacle: Message | null;
 }
 
 /** The most connections that one observer makes to one service in a round. */
@@ -45,65 +49,55 @@ const candidatesMax = 8;
 export function outsideTargets(plan: Plan): OutsideTarget[] {
   const [clusters, pairs] = [clustersOf(plan.policies), pairsOf(plan.policies)];
   const candidatesOf = candidateFinder(plan);
-  return servicesIn(plan.intent).flatMap((service): OutsideTarget[] => {
+  return servicesIn(plan.intent).flatMap((service): OutsideTarget | [] => {
     const { id, tier, cluster, name, outsideCheck } = service;
     const settings = outsideCheck || null;
     const policy = tier === "wlbs" ? clusters.get(cluster) : undefined;
     const rule = policy?.rules.find((each) => each.name === name);
     const group = pairs.get(cluster)?.groups.find((each) => each.name === name);
     const front = policy && rule ? { policy, rule } : null;
-    const reach = front ? ruleReach(front, settings) : group && groupReach(group, settings);
+    const reach = front
+      ? ruleReach(front.policy, front.rule, settings)
+      : group && groupReach(group, settings);
     if (!reach) return [];
     const request = requestOf(settings);
     const candidates = candidatesOf(service);
-    return [
-      {
-        service: id,
-        front,
-        endpoints: typeof reach === "string" ? [] : reach,
-        request,
-        timeoutMs: settings?.timeoutMs ?? (request.kind === "tcp" ? 2_000 : 3_000),
-        candidates,
-        hasNamedObservers: observersOf(service).length > 0,
-        isConfigured: request.kind !== "tcp" || typeof settings?.port === "number",
-        isOff: outsideCheck === false,
-        obstacle: typeof reach === "string" ? reach : candidates.length === 0 ? noObserver : null,
-      },
-    ];
+    const noObserver = candidates.length === 0 ? hint("no-observer") : null;
+    return {
+      service: id,
+      front,
+      endpoints: Array.isArray(reach) ? reach : [],
+      request,
+      timeoutMs: settings?.timeoutMs ?? (request.kind === "tcp" ? 2_000 : 3_000),
+      candidates,
+      hasNamedObservers: observersOf(service).length > 0,
+      isConfigured: request.kind !== "tcp" || typeof settings?.port === "number",
+      isOff: outsideCheck === false,
+      obstacle: Array.isArray(reach) ? noObserver : reach,
+    };
   });
 }
 
-const noObserver =
-  "The fleet has no node of the other tier. Enroll a spare node, and name it in outsideCheck.observers.";
-/** These block a machine after 100 connections in a row without a login, and the observers are often their clients. */
-const portAdvice =
-  "Set outsideCheck.port, unless its server bans clients that don't log in, as MySQL and MariaDB do.";
-const noPort = `Its port is unknown. ${portAdvice}`;
-
 /** The endpoints, or why there are none. */
-type Reach = Endpoint[] | string;
+type Reach = Endpoint[] | Message;
 
-function ruleReach(
-  { policy, rule }: NonNullable<OutsideTarget["front"]>,
-  settings: OutsideSettings | null,
-): Reach {
-  if (rule.protocol === "udp") return "Outside checks use TCP.";
-  if (rule.mode === "multiple" && rule.affinityTimeoutMin > 0)
-    return "With extended affinity, the checks would keep a drain from finishing.";
+function ruleReach(policy: WlbsPolicy, rule: PortRule, settings: OutsideSettings | null): Reach {
+  if (rule.protocol === "udp") return hint("udp");
+  if (rule.mode === "multiple" && rule.affinityTimeoutMin > 0) return hint("extended-affinity");
   const probed = probedPorts(rule).filter((port) => hasPort(rule, port));
   const ports = portsFor([...singlePortsOf(rule), ...probed], settings);
   const hostsReached = rule.mode === "multiple" && rule.affinity === "none" ? policy.hosts.length : 1;
   const endpoints = endpointsOf(addressesOf(policy, rule), ports);
-  return ports.length === 0 ? noPort : endpoints.slice(0, Math.floor(connectionsMax / hostsReached));
+  return ports.length === 0 ? hint("no-port") : endpoints.slice(0, Math.floor(connectionsMax / hostsReached));
 }
 
 function groupReach(group: MscsGroup, settings: OutsideSettings | null): Reach {
   const addresses = groupAddresses([group]);
-  if (addresses.length === 0) return "The group has no IP address.";
+  if (addresses.length === 0) return hint("no-address");
   const isLogin = ({ type }: MscsResource) => type === "postgresql" || type === "replicatedPostgresql";
   const servers = settings?.postgresql ? group.resources.filter(isLogin) : group.resources;
   const ports = portsFor(servers.flatMap(serverPorts), settings);
-  return ports.length === 0 ? noPort : endpointsOf(addresses, ports).slice(0, connectionsMax);
+  return ports.length === 0 ? hint("no-port") : endpointsOf(addresses, ports).slice(0, connectionsMax);
 }
 
 /** A request goes to one port, because the others may speak another protocol. */

@@ -1,9 +1,10 @@
 /** Turns the results of one round into failures of the service, and separates them from failures of an observer. */
 
-import { endpointText, groupBy, outputText } from "../fleet/index.ts";
+import { endpointText, groupBy, type Message } from "../fleet/index.ts";
 import { isTimeout } from "../released/outside-checks.ts";
-import type { CheckResult } from "./check.ts";
-import type { Endpoint } from "./targets.ts";
+import type { OutsideFailure } from "../services/index.ts";
+import type { CheckResult, Endpoint } from "./check.ts";
+import { failureDetail } from "./texts.ts";
 
 export interface Attempt extends Endpoint {
   observer: string;
@@ -17,20 +18,14 @@ export interface Attempt extends Endpoint {
 export type Vote = Attempt & { node: string };
 
 /** An endpoint that observers could not use on one node. */
-export interface Suspicion extends Endpoint {
-  node: string;
-  text: string;
-  /** The observers' own networks don't explain it. */
-  isConfirmed: boolean;
+export interface Suspicion extends Endpoint, Omit<OutsideFailure, "since"> {
   /** No handshake completed. */
   isUnconnected: boolean;
-  /** The node serves another endpoint. */
-  isPartial: boolean;
   /** Chance can look like it, so it counts only after this many rounds in a row. */
   roundsNeeded: number;
 }
 
-const hasPassed = ({ result }: Attempt): boolean => result.outcome === "passed";
+export const hasPassed = ({ result }: Attempt): boolean => result.outcome === "passed";
 
 /** Such as a wrong status or a refused login. A timeout after the handshake may be the observer's own MTU. */
 const isServersAnswer = ({ result }: Attempt): boolean => result.isConnected && !isTimeout(result);
@@ -47,17 +42,9 @@ export function suspicionsOf(votes: readonly Vote[]): Suspicion[] {
 /** TCP repeats a lost packet of a handshake after a second. */
 export const isDelayed = ({ result }: Attempt): boolean => result.ms >= 900;
 
-function partial({ address, port, node }: Vote, text: string, roundsNeeded: number): Suspicion {
-  return {
-    address,
-    port,
-    node,
-    text,
-    isConfirmed: true,
-    isUnconnected: false,
-    isPartial: true,
-    roundsNeeded,
-  };
+function partial({ address, port, node }: Vote, detail: Message, roundsNeeded: number): Suspicion {
+  const certainty = { isConfirmed: true, isUnconnected: false, isPartial: true };
+  return { address, port, node, detail, ...certainty, roundsNeeded };
 }
 
 /** An observer that reaches the other hosts at once has a working network, so this host cannot answer the clients there. */
@@ -70,9 +57,7 @@ function blockedPaths(votes: readonly Vote[]): Suspicion[] {
     );
     const isBlocked =
       passes.length > 0 && passes.every((other) => other.node !== vote.node && !isDelayed(other));
-    return isBlocked
-      ? partial(vote, `${outputText(vote.result.text)}, for an observer that reaches other hosts`, 4)
-      : [];
+    return isBlocked ? partial(vote, failureDetail("blocked", endpointText(vote), vote.result.text), 4) : [];
   });
 }
 
@@ -81,9 +66,7 @@ export function lossyEndpoints(votes: readonly Vote[]): Suspicion[] {
   return [...groupBy(votes, suspicionKey).values()].flatMap((own) => {
     const delayed = own.filter(isDelayed);
     const isLossy = delayed.length >= 3 && observersOf(delayed).length > 1 && own.some(hasPassed);
-    return isLossy && own[0]
-      ? partial(own[0], "packets are lost, so connections take a second or longer", 3)
-      : [];
+    return isLossy && own[0] ? partial(own[0], failureDetail("lossy", endpointText(own[0])), 3) : [];
   });
 }
 
@@ -97,23 +80,15 @@ function unusableEndpoints(votes: readonly Vote[]): Suspicion[] {
     const own = open.filter((other) => suspicionKey(other) === key);
     const observers = observersOf(own);
     const passing = observersOf(passes.filter(isSameEndpoint));
-    const isConnected = own.some((other) => other.result.isConnected);
+    const isUnconnected = !own.some((other) => other.result.isConnected);
     const isConfirmed =
       own.some(isServersAnswer) ||
       observers.length > 1 ||
       observers.some((observer) => passing.includes(observer)) ||
       (passing.length === 0 && observersOf(open.filter(isSameEndpoint)).length > 1);
     const isPartial = passes.some((other) => other.node === node);
-    return {
-      address,
-      port,
-      node,
-      text: outputText(result.text),
-      isConfirmed,
-      isUnconnected: !isConnected,
-      isPartial,
-      roundsNeeded: 2,
-    };
+    const detail = failureDetail("unusable", endpointText(vote), result.text);
+    return { address, port, node, detail, isConfirmed, isUnconnected, isPartial, roundsNeeded: 2 };
   });
 }
 

@@ -1,11 +1,13 @@
 /**
  * Services: what clients connect to. `judgeRule` and `judgeGroup` turn the nodes' reports into a verdict, `withOutside` and `withUses`
- * add what the nodes cannot see, and `track` turns verdicts into changes with times. Nothing else decides whether a service works.
+ * add what the nodes cannot see, and `track` renders verdicts as changes with times. Nothing else decides whether a service works.
  */
 
 export { groupIdentity, judgeGroup, type PairEvidence } from "./group.ts";
-export { findingTexts, type HostEvidence, judgeChange, judgeHost } from "./host.ts";
+export { type HostEvidence, judgeChange, judgeHost } from "./host.ts";
+export { findingTexts } from "./host-details.ts";
 export { failedMoves, isUndone, movesGroups, type Placement, placementsOf, undoText } from "./moves.ts";
+export { renderNode } from "./nodes.ts";
 export {
   coverageText,
   failsFromOutside,
@@ -22,6 +24,6 @@ export { judgeRule, ruleIdentity } from "./rule.ts";
 export * from "./service.ts";
 export { strandedGroups } from "./stranded-groups.ts";
 export { strandedRules } from "./stranded-rules.ts";
-export { type TrackedService, track } from "./track.ts";
+export { type TrackedService, track, withoutEvidence } from "./track.ts";
 export { judgeUnit, refuseRestart, type UnitVerdict, unitFix, unitOf } from "./units.ts";
 export { linksOf, withUses } from "./uses.ts";

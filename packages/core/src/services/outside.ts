@@ -1,21 +1,22 @@
 /** Adds the evidence of outside checks to a verdict. Its texts name no observer, because a reader may be limited to one cluster. */
 
-import { asFix } from "../fixes/fix.ts";
-import { type ExpiringCertificate, formatList } from "../fleet/index.ts";
+import {
+  defineMessages,
+  type ExpiringCertificate,
+  formatList,
+  type Message,
+  render,
+} from "../fleet/index.ts";
 import { withExpiringCertificates } from "./clients.ts";
-import { withFailingNodes } from "./failing-nodes.ts";
-import { having, names, servingNodesOf } from "./nodes.ts";
+import { type NodeFailure, withFailingNodes } from "./failing-nodes.ts";
+import { having, ownersOf, servingNodesOf } from "./nodes.ts";
 import { isServed, type OutsideSummary, type Service, type ServiceCause, type Verdict } from "./service.ts";
-import { unknown } from "./status.ts";
+import { explain, unknown } from "./status.ts";
 
-export interface OutsideFailure {
-  node: string;
-  /** For example "10.0.0.100:80: connection refused". */
-  detail: string;
+export interface OutsideFailure extends Required<Omit<NodeFailure, "lagMs">> {
   since: number;
   /** False if the observer's own network may be at fault. */
   isConfirmed: boolean;
-  isPartial: boolean;
 }
 
 export interface OutsideEvidence {
@@ -23,6 +24,16 @@ export interface OutsideEvidence {
   failures: OutsideFailure[];
   certificates: (ExpiringCertificate & { node: string })[];
 }
+
+const say = defineMessages({
+  "resource-failed": (outside: Verdict, inside: Verdict) =>
+    explain(render(outside.message).reason, render(inside.message)),
+  unconfirmed: (detail: Message) =>
+    explain(
+      `one observer's check fails (${render(detail)}), and no other can confirm that`,
+      "Try the service as a client, and check the observer's network. A second observer would tell the two apart.",
+    ),
+});
 
 /**
  * The nodes whose outside checks can change the verdict, and those that are known to fail. The latter are still checked, so that nobody
@@ -32,9 +43,9 @@ export function nodesToCheck(verdict: Verdict, isBlocked: boolean): { serving: s
   const { state, cause, nodes } = verdict;
   if (state === "off" || cause === "pending" || (state === "down" && verdict.isPlanned))
     return { serving: [], failing: [] };
-  const serving = state === "down" || isBlocked ? [] : servingNodesOf(nodes);
-  const failing =
-    state === "down" || isBlocked ? nodes : having(nodes, "fails").filter(({ share }) => share > 0);
+  const isFailing = state === "down" || isBlocked;
+  const serving = isFailing ? [] : servingNodesOf(nodes);
+  const failing = isFailing ? nodes : having(ownersOf(nodes), "fails");
   return { serving: serving.map(({ node }) => node), failing: failing.map(({ node }) => node) };
 }
 
@@ -43,22 +54,15 @@ export function withOutside(inside: Verdict, evidence: OutsideEvidence, now: num
   const confirmed = failures.filter(({ isConfirmed }) => isConfirmed);
   const verdict = withFailingNodes(
     withExpiringCertificates({ ...inside, outside: summary }, certificates),
+    "outside-check",
     confirmed.map((failure) => ({ ...failure, lagMs: now - failure.since })),
-    {
-      cause: "outside-check",
-      how: ", as seen from outside",
-      fix: (failing) =>
-        `The checks on ${names(failing)} pass, so look at the link, the firewall, the routes and the server's log there. If the observers are blocked on purpose, change outsideCheck.`,
-    },
   );
   // The observers also check the port of a resource that has failed on trial.
-  if (inside.cause === "resource-failed" && confirmed.length > 0) return { ...verdict, ...asFix(inside) };
+  if (inside.cause === "resource-failed" && confirmed.length > 0)
+    return { ...verdict, message: say("resource-failed", verdict, inside) };
   const [doubt] = failures;
   if (!doubt || !isServed(verdict)) return verdict;
-  const reason = `one observer's check fails (${doubt.detail}), and no other can confirm that`;
-  const fix =
-    "Try the service as a client, and check the observer's network. A second observer would tell the two apart.";
-  return { ...verdict, ...unknown("unconfirmed", reason, fix) };
+  return { ...verdict, ...unknown("unconfirmed", say("unconfirmed", doubt.detail)) };
 }
 
 const outsideCauses: readonly ServiceCause[] = ["outside-check", "no-replies", "sources"];

@@ -1,5 +1,6 @@
 /** Protection, commands, service state, history and retries for groups with replicas, copies and links. */
 import { describe, expect, it } from "vitest";
+import { render } from "../fleet/index.ts";
 import type { PairCommand, PairOperation } from "../mscs/commands/command.ts";
 import { followingMoves, groupsNeedingTwoNodes } from "../mscs/commands/group-links.ts";
 import { refusePairCommand, resolvePairCommand } from "../mscs/commands/guard.ts";
@@ -69,7 +70,8 @@ const protection = (view: ClusterView) =>
 function service(view: ClusterView, name = "sql") {
   const nodes = policy.nodes.map(({ node }) => ({ node, isFresh: true, ageMs: 0 }));
   const group = policy.groups.find((item) => item.name === name) ?? sampleGroup();
-  return judgeGroup(policy, group, { view, nodes, failovers: [], isOperationRunning: false });
+  const verdict = judgeGroup(policy, group, { view, nodes, failovers: [], isOperationRunning: false });
+  return { ...verdict, ...render(verdict.message) };
 }
 
 describe("a running primary", () => {

@@ -1,6 +1,6 @@
 /** Decides whether the resources of a group, which Pacemaker shows as online, get their work done. */
 
-import { outputText } from "../fleet/index.ts";
+import { defineMessages, outputText } from "../fleet/index.ts";
 import { servingNodes } from "../mscs/live/instances.ts";
 import type { GroupView, ResourceView, ServerObservation } from "../mscs/live/view.ts";
 import { isServer } from "../mscs/resources/types.ts";
@@ -8,11 +8,52 @@ import type { MscsGroup } from "../mscs/types.ts";
 import { probesOf } from "../probes/index.ts";
 import { causeAndFix } from "../released/messages.ts";
 import { established } from "./pair-node.ts";
-import { type ServiceStatus, serviceStates } from "./service.ts";
-import { down, partlyDown, unknown } from "./status.ts";
+import { type Status, serviceStates } from "./service.ts";
+import { down, explain, partlyDown, unknown } from "./status.ts";
+
+/** A resource on one node. `text` is what its agent has observed. */
+type Server = { name: string; node: string; text: string };
+
+function withAdvice(what: string, text: string) {
+  const { cause, fix } = causeAndFix(text);
+  return explain(`${what}. ${cause}`, fix && `${fix}.`);
+}
+
+const logFix = (name: string, node: string): string => `If this lasts, check the log of ${name} on ${node}.`;
+
+const say = defineMessages({
+  unreported: (name: string, node: string) =>
+    explain(`the agent on ${node} has not reported on the probe of ${name}`),
+  outage: ({ name, node, text }: Server) => withAdvice(`${name} on ${node} has stalled`, text),
+  impairment: ({ name, node, text }: Server) => withAdvice(`${name} on ${node} works only in part`, text),
+  unaccepted: ({ name, node, text }: Server) =>
+    explain(
+      `${name} on ${node} is running, but ${text}`,
+      "Check whether it is hung or has reached its connection limit.",
+    ),
+  failing: ({ name, node, text }: Server) =>
+    explain(`${name} on ${node} fails its probe (${text})`, logFix(name, node)),
+  starting: ({ name, node, text }: Server) =>
+    explain(`${name} on ${node} has started, but doesn't pass its probe yet (${text})`, logFix(name, node)),
+  "on-trial": ({ name, node, text }: Server) =>
+    explain(
+      `the changed probe of ${name} on ${node} has never passed (${text})`,
+      "If clients are served, correct the probe. Otherwise, repair the server.",
+    ),
+  unable: ({ name, node, text }: Server) =>
+    explain(
+      `the probe of ${name} on ${node} cannot run (${text})`,
+      `Install what it needs on ${node}, or correct it in the fleet file.`,
+    ),
+  unwatched: ({ name, node, text }: Server) =>
+    explain(
+      `the agent cannot check whether ${name} on ${node} accepts connections (${text})`,
+      `Repair that on ${node}, or give ${name} a probe.`,
+    ),
+});
 
 /** Null if they do. */
-export function serversStatus(group: MscsGroup, seen: GroupView): ServiceStatus | null {
+export function serversStatus(group: MscsGroup, seen: GroupView): Status | null {
   const nodes = servingNodes(seen);
   const found = established(seen).flatMap((view) => {
     const resource = group.resources.find(({ name }) => name === view.name);
@@ -23,7 +64,7 @@ export function serversStatus(group: MscsGroup, seen: GroupView): ServiceStatus 
     return nodes.flatMap((node) => {
       const own = view.observations?.filter((one) => one.node === node) ?? [];
       if (own.length === 0 && resource && probesOf(resource).length > 0)
-        return unknown("pending", `the agent on ${node} has not reported on the probe of ${view.name}`);
+        return unknown("pending", say("unreported", view.name, node));
       return own.flatMap(
         (one) => statusOf(view, one, isOptional || nodes.length > 1 ? partlyDown : down) ?? [],
       );
@@ -34,50 +75,14 @@ export function serversStatus(group: MscsGroup, seen: GroupView): ServiceStatus 
 
 function statusOf(
   { name, failCount }: ResourceView,
-  { node, kind, text: output }: ServerObservation,
+  { node, kind, text }: ServerObservation,
   fail: typeof down,
-): ServiceStatus | null {
-  const server = `${name} on ${node}`;
-  const text = outputText(output);
-  const { cause, fix } = causeAndFix(text);
-  const repair = `If this lasts, check the log of ${server}.`;
-  switch (kind) {
-    case "outage":
-      return fail("stalled", `${server} has stalled. ${cause}`, fix && `${fix}.`);
-    case "impairment":
-      return partlyDown("impaired", `${server} works only in part. ${cause}`, fix && `${fix}.`);
-    case "unaccepted":
-      return fail(
-        "stalled",
-        `${server} is running, but ${text}`,
-        "Check whether it is hung or has reached its connection limit.",
-      );
-    case "failing":
-      return fail("probe-failing", `${server} fails its probe (${text})`, repair);
-    case "starting":
-      return {
-        ...fail("transition", `${server} has started, but doesn't pass its probe yet (${text})`, repair),
-        isPlanned: failCount === 0,
-      };
-    case "on-trial":
-      return unknown(
-        "probe-on-trial",
-        `the changed probe of ${server} has never passed (${text})`,
-        "If clients are served, correct the probe. Otherwise, repair the server.",
-      );
-    case "unable":
-      return unknown(
-        "probe-unable",
-        `the probe of ${server} cannot run (${text})`,
-        `Install what it needs on ${node}, or correct it in the fleet file.`,
-      );
-    case "unwatched":
-      return unknown(
-        "probe-unable",
-        `the agent cannot check whether ${server} accepts connections (${text})`,
-        `Repair that on ${node}, or give ${name} a probe.`,
-      );
-    case "passing":
-      return null;
-  }
+): Status | null {
+  if (kind === "passing") return null;
+  const message = say(kind, { name, node, text: outputText(text) });
+  if (kind === "outage" || kind === "unaccepted") return fail("stalled", message);
+  if (kind === "impairment") return partlyDown("impaired", message);
+  if (kind === "failing") return fail("probe-failing", message);
+  if (kind === "starting") return { ...fail("transition", message), isPlanned: failCount === 0 };
+  return unknown(kind === "on-trial" ? "probe-on-trial" : "probe-unable", message);
 }

@@ -1,6 +1,8 @@
 /** A service is what clients connect to: a port rule on its virtual IPs, or a group. See docs/reference/services.md. */
 import type { Fix } from "../fixes/fix.ts";
+import type { Message } from "../fleet/index.ts";
 import type { BackupState } from "../mscs/index.ts";
+import type { HostFinding } from "./host-details.ts";
 
 /** An owner that has missed two reports may be dead, although its peer still shows the group online. */
 export const missedReportsMs = 2_200;
@@ -79,25 +81,9 @@ export interface ServiceNode {
   detail: string | null;
 }
 
-/** The findings about a front host that further decisions depend on. */
-export type HostFinding =
-  | "no-listener"
-  | "stalled"
-  | "not-on-virtual-ip"
-  | "idle-on-demand"
-  | "no-lease"
-  | "bad-link"
-  | "forwarded"
-  | "probe-on-trial"
-  | `awaits-${"policy" | "probe" | "listener"}`
-  | "no-weight"
-  | `rule-${"disabled" | "draining"}`
-  | "stopped"
-  | "suspended"
-  | "draining";
-
-export interface NodeVerdict extends ServiceNode {
-  /** The code of `detail`, which can quote a probe's output. */
+export interface NodeVerdict extends Omit<ServiceNode, "detail"> {
+  detail: Message | null;
+  /** Absent if the detail has arguments, such as a probe's output. */
   finding?: HostFinding | undefined;
   /** How long the evidence for `health` trails reality, such as the time that a probe needs to fail. */
   lagMs: number;
@@ -128,12 +114,17 @@ export interface ServiceStatus extends Fix {
   isPlanned: boolean;
 }
 
+export type Explanation = Pick<ServiceStatus, "reason" | keyof Fix>;
+
+/** A `ServiceStatus` whose reason and fix are not rendered yet. */
+export interface Status extends Omit<ServiceStatus, keyof Explanation> {
+  message: Message<Explanation>;
+}
+
 /** A group's latest failover or move. The times are by the controller's clock. */
-export interface Interruption {
+interface Interruption extends Pick<Status, "isPlanned" | "message"> {
   startedAt: number;
   endedAt: number | null;
-  isPlanned: boolean;
-  reason: string;
 }
 
 export interface OutsideSummary {
@@ -163,7 +154,7 @@ interface ServiceDetails {
 }
 
 /** What the evidence says at one moment. Unlike a `Service`, it also shows the brief gaps of a normal convergence. */
-export interface Verdict extends ServiceStatus, ServiceDetails {
+export interface Verdict extends Status, ServiceDetails {
   nodes: NodeVerdict[];
   interruption?: Interruption;
   /** How long clients had been failing when a running server was found to do no work. */

@@ -1,10 +1,10 @@
 /** Finds the port rules that a command would leave without a working host. */
+import { defineMessages, render, serviceId } from "../fleet/index.ts";
 import { type WlbsVerb, wlbsCommand } from "../wlbs/commands.ts";
 import { commandedRules } from "../wlbs/query/target.ts";
 import { BUCKET_COUNT, type PortRule, type WlbsPolicy, type WlbsStatus } from "../wlbs/types.ts";
 import { judgeHost } from "./host.ts";
-import { details } from "./nodes.ts";
-import { ruleIdentity } from "./rule.ts";
+import { joinDetails } from "./nodes.ts";
 import type { ServiceNode, StrandedService } from "./service.ts";
 
 interface HostCommand {
@@ -13,6 +13,13 @@ interface HostCommand {
   /** The hosts that get the command. */
   nodes: readonly string[];
 }
+
+const say = defineMessages({
+  stranded: (id: string, others: ServiceNode[]) =>
+    `This leaves ${id} without a working host${others.length > 0 ? ` (${joinDetails(others)})` : ""}.`,
+  "peer-out": (state: string | undefined) => state ?? "stopped or unreachable",
+  "peer-idle": () => "not serving this rule",
+});
 
 const canServe = ({ health }: ServiceNode): boolean => health === "works" || health === "unchecked";
 
@@ -33,9 +40,10 @@ export function strandedRules(
         ({ health, share }) => share > 0 || (health !== "fails" && health !== "lost"),
       );
       if (!isLoss || others.some(canServe)) return [];
-      const why = others.length > 0 ? ` (${details(others)})` : "";
-      const warning = `This leaves ${ruleIdentity(policy, rule).id} without a working host${why}.`;
-      return [{ name: rule.name, warning }];
+      return {
+        name: rule.name,
+        warning: render(say("stranded", serviceId(policy.cluster, rule.name), others)),
+      };
     });
 }
 
@@ -48,9 +56,9 @@ export function hostsSeenBy(status: WlbsStatus, { hosts }: WlbsPolicy, rule: Por
     if (hostId === status.hostId) return judgeHost(rule, { node, hostId, status, isFresh: true, ageMs: 0 });
     const peer = status.members.find((member) => member.hostId === hostId);
     if (peer?.state !== "converged" && peer?.state !== "converging")
-      return { node, health: "off", share: 0, detail: peer?.state ?? "stopped or unreachable" };
+      return { node, health: "off", share: 0, detail: render(say("peer-out", peer?.state)) };
     return rule.mode === "multiple" && hasAllClients && !peer.isWaiting
-      ? { node, health: "off", share: 0, detail: "not serving this rule" }
+      ? { node, health: "off", share: 0, detail: render(say("peer-idle")) }
       : { node, health: "unchecked", share: 0, detail: null };
   });
 }

@@ -2,6 +2,8 @@
  * Turns a service's verdicts into changes with the times that clients saw. Evidence trails reality, so changes are backdated, and an
  * interruption that is over before any report shows it is still recorded.
  */
+import { defineMessages, render } from "../fleet/index.ts";
+import { detailOf, renderNode } from "./nodes.ts";
 import type {
   NodeVerdict,
   Service,
@@ -10,7 +12,7 @@ import type {
   ServiceStatus,
   Verdict,
 } from "./service.ts";
-import { down, off, partlyDown } from "./status.ts";
+import { down, explain, off, partlyDown, renderStatus, unknown } from "./status.ts";
 import { recoveryMs } from "./uses.ts";
 
 export interface TrackedService {
@@ -32,6 +34,17 @@ const firstChecksMs = 5_000;
 /** A move or start that takes longer is an outage like any other. */
 const plannedOutageMaxMs = 60_000;
 
+const say = defineMessages({
+  converging: ({ message }: Verdict) => explain("the hosts are converging", render(message)),
+  unjudged: () => explain("the controller failed to evaluate its reports", "Check the controller's log."),
+  "unjudged-node": () => "unknown",
+  starting: () => explain("it is starting"),
+  "taken-over": (gone: NodeVerdict[]) => {
+    const why = gone.map((one) => `${one.node}: ${detailOf(one)}`).join("; ");
+    return explain(`clients failed until another node took over (${why})`);
+  },
+});
+
 interface Observation {
   identity: ServiceIdentity;
   verdict: Verdict;
@@ -49,33 +62,32 @@ export function track(before: TrackedService | null, observation: Observation): 
   const { verdict, now } = observation;
   if (!before) return first(observation);
   const holdMs = holdMsOf(before.service, verdict);
-  if (holdMs > 0 && now - (before.heldSince ?? now) < holdMs)
-    return {
-      tracked: { ...before, service: whileHeld(before.service, verdict), heldSince: before.heldSince ?? now },
-      changes: [],
-    };
+  const heldSince = holdMs > 0 ? (before.heldSince ?? now) : now;
+  if (holdMs > 0 && now - heldSince < holdMs)
+    return { tracked: { ...before, service: whileHeld(before.service, verdict), heldSince }, changes: [] };
   const result: Result = { tracked: before, changes: [] };
   const missed = missedInterruption(before, verdict, now);
-  if (missed) enter(result, observation, { status: missed.status, estimate: missed.startedAt });
-  const heldSince = holdMs > 0 ? before.heldSince : null;
-  const at = missed?.endedAt ?? Math.min(heldSince ?? now, estimatedAt(before, verdict, now));
-  enter(result, observation, { status: withPlanning(result.tracked.service, verdict, now), estimate: at });
+  if (missed) enter(result, observation, missed);
+  const at = missed?.endedAt ?? Math.min(heldSince, estimatedAt(before, verdict, now));
+  const status = withPlanning(result.tracked.service, renderStatus(verdict), now);
+  enter(result, observation, { status, startedAt: at });
   return result;
+}
+
+/** Stands in for the verdict on a service whose reports could not be judged. */
+export function withoutEvidence(nodes: readonly string[]): Verdict {
+  const detail = say("unjudged-node");
+  return {
+    ...unknown("no-report", say("unjudged")),
+    nodes: nodes.map((node) => ({ node, health: "silent", share: 0, detail, lagMs: 0 })),
+  };
 }
 
 function first(observation: Observation): Result {
   const { identity, verdict, now, isNew } = observation;
   const isHeld = isConvergenceGap(verdict);
-  const status: ServiceStatus = isHeld
-    ? {
-        ...verdict,
-        state: "unknown",
-        cause: "pending",
-        reason: "the hosts are converging",
-        affectsClients: false,
-      }
-    : verdict;
-  const service = serviceOf(observation, status, { since: now, isNew });
+  const status = isHeld ? unknown("pending", say("converging", verdict)) : verdict;
+  const service = serviceOf(observation, renderStatus(status), { since: now, isNew });
   return {
     tracked: { service, changedAt: now, servedSince: now, heldSince: isHeld ? now : null },
     changes: [{ id: identity.id, at: now, service, previous: null }],
@@ -85,12 +97,12 @@ function first(observation: Observation): Result {
 interface Step {
   status: ServiceStatus;
   /** When clients began to see it. */
-  estimate: number;
+  startedAt: number;
 }
 
-function enter(result: Result, observation: Observation, { status, estimate }: Step): void {
+function enter(result: Result, observation: Observation, { status, startedAt }: Step): void {
   const { service: previous, changedAt } = result.tracked;
-  const seenAt = Math.min(Math.round(estimate), observation.now);
+  const seenAt = Math.min(Math.round(startedAt), observation.now);
   const at = Math.max(changedAt, seenAt);
   const servedSince = servesAny(previous) ? result.tracked.servedSince : at;
   // If a server fails on all hosts, their probes notice one after another, and the first reports look like lost redundancy.
@@ -136,7 +148,7 @@ function serviceOf(
     isPlanned,
     since,
     isNew: isNew && !hasServed,
-    nodes: verdict.nodes.map(({ node, health, share, detail }) => ({ node, health, share, detail })),
+    nodes: verdict.nodes.map(renderNode),
     ...(verdict.units && { units: verdict.units }),
     ...(verdict.log && { log: verdict.log }),
     ...(verdict.outside && { outside: verdict.outside }),
@@ -147,14 +159,17 @@ function serviceOf(
   };
 }
 
-function isConvergenceGap({ cause }: ServiceStatus): boolean {
+function isConvergenceGap({ cause }: Verdict): boolean {
   return cause === "unassigned" || cause === "split";
 }
 
 /** A service that is off is only held while it starts, so its reason and fix no longer apply. */
 function whileHeld(service: Service, { cause }: Verdict): Service {
   if (service.state !== "off") return service;
-  return { ...service, ...off(cause === "transition" ? cause : service.cause, "it is starting") };
+  return {
+    ...service,
+    ...renderStatus(off(cause === "transition" ? cause : service.cause, say("starting"))),
+  };
 }
 
 /** How long the verdict must last before it replaces the current state. */
@@ -177,12 +192,12 @@ function holdMsOf(current: Service, verdict: Verdict): number {
 }
 
 /** The recovery from a failure is not planned work, and neither is a move that takes too long. */
-function withPlanning(current: Service, verdict: Verdict, now: number): ServiceStatus {
-  if (verdict.state !== "down" || !verdict.isPlanned || current.state !== "down") return verdict;
-  if (current.isPlanned && now - current.since < plannedOutageMaxMs) return verdict;
+function withPlanning(current: Service, status: ServiceStatus, now: number): ServiceStatus {
+  if (status.state !== "down" || !status.isPlanned || current.state !== "down") return status;
+  if (current.isPlanned && now - current.since < plannedOutageMaxMs) return status;
   // The failure says more than the restart that follows it.
-  const { cause, reason, fix, repair } = current.cause === "resource-failed" ? current : verdict;
-  return { ...verdict, cause, reason, fix, repair, isPlanned: false };
+  const { cause, reason, fix, repair } = current.cause === "resource-failed" ? current : status;
+  return { ...status, cause, reason, fix, repair, isPlanned: false };
 }
 
 /** The nodes that had clients, and whose health has changed to one of `healths`. */
@@ -216,18 +231,12 @@ function estimatedAt({ service, changedAt }: TrackedService, verdict: Verdict, n
   return service.affectsClients ? now - longestLag(turned(service, verdict, "works")) : now;
 }
 
-interface Missed {
-  status: ServiceStatus;
-  startedAt: number;
-  endedAt: number;
-}
-
 /** An interruption that began and ended between two verdicts. */
 function missedInterruption(
   { service, changedAt }: TrackedService,
   verdict: Verdict,
   now: number,
-): Missed | null {
+): (Step & { endedAt: number }) | null {
   if (service.affectsClients || verdict.affectsClients || verdict.state === "off") return null;
   const gone = turned(service, verdict, "fails", "lost").filter(
     // The share of a silent host is only assumed. If it turns out to fail its probe, it probably had none.
@@ -236,15 +245,14 @@ function missedInterruption(
       (health === "lost" || service.nodes.some((old) => old.node === node && old.health === "works")),
   );
   const failedAt = now - longestLag(gone);
-  const { startedAt = 0, endedAt = null, isPlanned = false, reason = "" } = verdict.interruption ?? {};
-  if (endedAt !== null && startedAt > changedAt && endedAt > startedAt) {
-    const status = { ...down("transition", reason), isPlanned };
+  const { startedAt = 0, endedAt = null, isPlanned = false, message } = verdict.interruption ?? {};
+  if (message && endedAt !== null && startedAt > changedAt && endedAt > startedAt) {
+    const status = renderStatus({ ...down("transition", message), isPlanned });
     return { status, startedAt: Math.min(startedAt, failedAt), endedAt };
   }
   if (gone.length === 0) return null;
   const isTotal = service.nodes.every((old) => old.share === 0 || gone.some(({ node }) => node === old.node));
   const cause = gone.some(({ health }) => health === "lost") ? "node-lost" : "hosts-failing";
-  const why = gone.map(({ node, detail }) => `${node}: ${detail}`).join("; ");
-  const status = (isTotal ? down : partlyDown)(cause, `clients failed until another node took over (${why})`);
+  const status = renderStatus((isTotal ? down : partlyDown)(cause, say("taken-over", gone)));
   return { status, startedAt: failedAt, endedAt: now };
 }

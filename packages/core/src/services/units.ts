@@ -1,9 +1,16 @@
 /** The systemd unit behind a port rule: where it fails, and how to repair it. */
 import { type Fix, fixWith } from "../fixes/fix.ts";
-import { createRefusal, formatList, fullUnitName, type Refusal } from "../fleet/index.ts";
+import {
+  createRefusal,
+  defineMessages,
+  formatList,
+  fullUnitName,
+  type Refusal,
+  render,
+} from "../fleet/index.ts";
 import type { PortRule, WlbsPolicy } from "../wlbs/types.ts";
-import { type HostEvidence, judgeHost } from "./host.ts";
-import { servingNodesOf } from "./nodes.ts";
+import { type HostEvidence, hostVerdict } from "./host.ts";
+import { detailOf, is, servingNodesOf } from "./nodes.ts";
 import { type NodeVerdict, serviceId } from "./service.ts";
 
 export const unitOf = ({ unit }: Pick<PortRule, "unit">): string | null => (unit ? fullUnitName(unit) : null);
@@ -42,38 +49,41 @@ export function judgeUnit(
 ): UnitVerdict {
   const verdicts = rules
     .filter((rule) => unitOf(rule) === unit)
-    .map((rule) => ({ ...judgeHost(rule, host), id: serviceId(cluster, rule.name) }));
+    .map((rule) => ({ ...hostVerdict(rule, host), id: serviceId(cluster, rule.name) }));
   const hasClients = (verdict: NodeVerdict): boolean =>
-    servingNodesOf([verdict]).length > 0 ||
-    verdict.finding === "draining" ||
-    verdict.finding === "rule-draining";
+    servingNodesOf([verdict]).length > 0 || is("draining", "rule-draining")(verdict);
   return {
     node: host.node,
-    failures: verdicts.filter(isServerFailure).map(({ id, detail }) => `${id}: ${detail}`),
+    failures: verdicts.filter(isServerFailure).map((one) => `${one.id}: ${detailOf(one)}`),
     serving: verdicts.filter(hasClients).map(({ id }) => id),
     isChecked: verdicts.some(({ health }) => health === "works"),
     isUnknown: verdicts.some(({ health }) => health === "silent" || health === "pending"),
   };
 }
 
+const say = defineMessages({
+  "not-failing": (unit: string, cluster: string) =>
+    createRefusal("B-restart-unit", [["wlbs-cluster", cluster]], {
+      message: `${unit} is not failing on any host of ${cluster}`,
+      reason: "Without a host's name, only failing units are restarted.",
+      cure: "If you want to restart it anyway, name one host.",
+    }),
+  "has-clients": (unit: string, { node, serving }: UnitVerdict) =>
+    createRefusal("B-confirm", [["wlbs-host", node]], {
+      message: `${unit} ${serving.length > 0 ? `is serving ${formatList(serving)}` : "may have clients"} on ${node}`,
+      reason: "A restart closes its connections.",
+      cure: `Drain ${node} first, or confirm.`,
+    }),
+});
+
 /** `targets` are the hosts to restart it on. Null if the restart may begin. */
 export function refuseRestart(
   targets: readonly UnitVerdict[],
   { cluster, unit, confirm }: { cluster: string; unit: string; confirm: boolean },
 ): Refusal | null {
-  if (targets.length === 0)
-    return createRefusal("B-restart-unit", [["wlbs-cluster", cluster]], {
-      message: `${unit} is not failing on any host of ${cluster}`,
-      reason: "Without a host's name, only failing units are restarted.",
-      cure: "If you want to restart it anyway, name one host.",
-    });
+  if (targets.length === 0) return render(say("not-failing", unit, cluster));
   const busy = targets.find(
     ({ failures, serving, isUnknown }) => failures.length === 0 && (serving.length > 0 || isUnknown),
   );
-  if (!busy || confirm) return null;
-  return createRefusal("B-confirm", [["wlbs-host", busy.node]], {
-    message: `${unit} ${busy.serving.length > 0 ? `is serving ${formatList(busy.serving)}` : "may have clients"} on ${busy.node}`,
-    reason: "A restart closes its connections.",
-    cure: `Drain ${busy.node} first, or confirm.`,
-  });
+  return busy && !confirm ? render(say("has-clients", unit, busy)) : null;
 }

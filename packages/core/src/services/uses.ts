@@ -1,14 +1,31 @@
 /** Makes a service's state follow the services that it uses. */
 
 import { fixTo } from "../fixes/fix.ts";
-import type { ServiceLinks } from "../fleet/index.ts";
-import { isServed, type Service, type ServiceStatus, type Verdict } from "./service.ts";
-import { down, off, partlyDown, unknown } from "./status.ts";
+import { defineMessages, type ServiceLinks } from "../fleet/index.ts";
+import { type Explanation, isServed, type Service, type Status, type Verdict } from "./service.ts";
+import { down, explain, off, partlyDown, unknown } from "./status.ts";
 
 /** A probe or request that depends on the used service needs this long to pass again. */
 export const recoveryMs = 5_000;
 /** A probe can fail this long before a pair has declared a node lost. */
 const detectionMs = 10_000;
+
+const rootCauseOf = ({ rootCause, id }: Service): string => rootCause ?? id;
+
+function inherited(used: Service, reason: string): Explanation {
+  return explain(reason, fixTo("see the cause", { kind: "show", what: "service", name: rootCauseOf(used) }));
+}
+
+const say = defineMessages({
+  down: (used: Service) =>
+    inherited(used, `clients ${used.isPlanned ? "wait or fail" : "fail"} because ${used.id} is down`),
+  off: (used: Service) => inherited(used, `clients fail because ${used.id} is off`),
+  degraded: (used: Service) => inherited(used, `some clients fail because ${used.id} is degraded`),
+  starting: (used: Service) => inherited(used, `it uses ${used.id}, which has not started yet`),
+  unknown: (used: Service) => inherited(used, `it uses ${used.id}, whose state is unknown`),
+  suspect: (used: Service) => inherited(used, `clients fail, and ${used.id} may be down`),
+  recovering: (used: Service) => inherited(used, `it has not recovered from the outage of ${used.id} yet`),
+});
 
 export function withUses(own: Verdict, used: readonly Service[], now: number): Verdict {
   if (used.length === 0) return own;
@@ -16,53 +33,41 @@ export function withUses(own: Verdict, used: readonly Service[], now: number): V
   if (own.state === "off") return verdict;
   for (const inherit of [whileDown, whileOff, whileDegraded, whileUnknown, whileRecovering])
     for (const service of used) {
-      const rootCause = service.rootCause ?? service.id;
       const status = inherit(own, service, now);
-      if (status)
-        return {
-          ...verdict,
-          ...status,
-          ...fixTo("see the cause", { kind: "show", what: "service", name: rootCause }),
-          rootCause,
-        };
+      if (status) return { ...verdict, ...status, rootCause: rootCauseOf(service) };
     }
   return verdict;
 }
 
-type Inherit = (own: Verdict, used: Service, now: number) => ServiceStatus | null;
+type Inherit = (own: Verdict, used: Service, now: number) => Status | null;
 
-const whileDown: Inherit = (_, { id, state, isPlanned }) =>
-  state === "down"
-    ? {
-        ...down("dependency", `clients ${isPlanned ? "wait or fail" : "fail"} because ${id} is down`),
-        isPlanned,
-      }
-    : null;
+const whileDown: Inherit = (_, used) =>
+  used.state === "down" ? { ...down("dependency", say("down", used)), isPlanned: used.isPlanned } : null;
 
-const whileOff: Inherit = (_, { id, state }) =>
-  state === "off" ? off("dependency", `clients fail because ${id} is off`) : null;
+const whileOff: Inherit = (_, used) => (used.state === "off" ? off("dependency", say("off", used)) : null);
 
-const whileDegraded: Inherit = (own, { id, affectsClients, isPlanned }) =>
-  affectsClients && !own.affectsClients
-    ? { ...partlyDown("dependency", `some clients fail because ${id} is degraded`), isPlanned }
+const whileDegraded: Inherit = (own, used) =>
+  used.affectsClients && !own.affectsClients
+    ? { ...partlyDown("dependency", say("degraded", used)), isPlanned: used.isPlanned }
     : null;
 
 /** A service that nothing checks is not suspect. */
-const whileUnknown: Inherit = (own, { id, state, cause, since, isNew }, now) => {
+const whileUnknown: Inherit = (own, used, now) => {
+  const { state, cause, since, isNew } = used;
   // Hosts that start together pass their probes one after another, which must not count as having worked.
   const isStarting = state === "unknown" && own.state === "degraded" && now - since < detectionMs;
   if (isNew && (isStarting || (cause === "pending" && isServed(own))))
-    return unknown("dependency", `it uses ${id}, which has not started yet`);
+    return unknown("dependency", say("starting", used));
   if (state !== "unknown" || !["no-report", "unconfirmed", "dependency"].includes(cause)) return null;
-  if (isServed(own)) return unknown("dependency", `it uses ${id}, whose state is unknown`);
+  if (isServed(own)) return unknown("dependency", say("unknown", used));
   return own.affectsClients && now - since < detectionMs
-    ? { ...own, cause: "dependency", reason: `clients fail, and ${id} may be down` }
+    ? { ...own, cause: "dependency", message: say("suspect", used) }
     : null;
 };
 
-const whileRecovering: Inherit = (own, { id, lastOutage }, now) =>
-  own.affectsClients && lastOutage && now - lastOutage.endedAt < recoveryMs
-    ? { ...own, cause: "dependency", reason: `it has not recovered from the outage of ${id} yet` }
+const whileRecovering: Inherit = (own, used, now) =>
+  own.affectsClients && used.lastOutage && now - used.lastOutage.endedAt < recoveryMs
+    ? { ...own, cause: "dependency", message: say("recovering", used) }
     : null;
 
 export function linksOf(services: readonly Pick<Service, "id" | "uses">[]): ServiceLinks {

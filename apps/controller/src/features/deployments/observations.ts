@@ -1,6 +1,7 @@
 /** Asks core whether a service works, under the policy that a node runs. During a rollout, that is not the active plan's. */
 import type { Observation } from "@bulkhead/core/deployments";
 import { releasedLagMs } from "@bulkhead/core/evidence";
+import { render } from "@bulkhead/core/fleet";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import { probeResult } from "@bulkhead/core/probes";
@@ -79,7 +80,8 @@ function observeGroup({ live, now }: Source, policy: MscsPolicy, name: string): 
   const state = isOutdated && seen !== "silent" ? "outdated" : seen;
   const best = state === "silent" ? null : bestView(nodeReports(policy, live, now));
   const at = best ? best.at - delayMs(live.get(best.from)) : now;
-  return { state, reason: state === "works" ? null : verdict.reason, resources: resources ?? [], at };
+  const reason = state === "works" ? null : render(verdict.message).reason;
+  return { state, reason, resources: resources ?? [], at };
 }
 
 function groupState(

@@ -5,9 +5,9 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import type { SwitchResult } from "@bulkhead/api";
-import { errorText, formatList, withPeriod } from "@bulkhead/core/fleet";
+import { errorText, formatList, render, withPeriod } from "@bulkhead/core/fleet";
 import { slowestDetectionMs } from "@bulkhead/core/probes";
-import { type HostEvidence, judgeRule, ruleIdentity } from "@bulkhead/core/services";
+import { type HostEvidence, judgeRule, renderNode, ruleIdentity } from "@bulkhead/core/services";
 import { type KeepalivedRole, type SwitchPlan, type WlbsPolicy } from "@bulkhead/core/wlbs";
 import { type SwitchStep, switchLeaseMs } from "@bulkhead/protocol";
 import { hostReports } from "../../base/reports/host-reports.ts";
@@ -208,10 +208,10 @@ export class SwitchRun {
     if (new Set(evidence.map(({ status }) => status?.epoch)).size > 1)
       return "The hosts do not hear each other's heartbeats";
     for (const rule of policy.rules.filter(({ mode }) => mode !== "disabled")) {
-      const { nodes, reason } = judgeRule(policy, rule, evidence);
+      const { nodes, message } = judgeRule(policy, rule, evidence);
       const served = nodes.filter(({ health }) => health === "works" || health === "unchecked");
       if (served.reduce((sum, { share }) => sum + share, 0) < 0.999)
-        return `${formatList(hosts)} would not serve ${ruleIdentity(policy, rule).id}: ${reason}`;
+        return `${formatList(hosts)} would not serve ${ruleIdentity(policy, rule).id}: ${render(message).reason}`;
     }
     // keepalived is expected to answer until the clients have moved.
     return (this.#haveClientsMoved && hosts.map((node) => this.#conflicts.get(node)).find(Boolean)) || null;
@@ -226,7 +226,7 @@ export class SwitchRun {
     if (this.#plan.to === "keepalived") return [];
     const defects = this.#evidence().flatMap((host) =>
       this.#policy.rules.flatMap((rule) => {
-        const [verdict] = judgeRule(this.#policy, rule, [host]).nodes;
+        const [verdict] = judgeRule(this.#policy, rule, [host]).nodes.map(renderNode);
         return verdict?.health === "fails"
           ? [`${host.node} does not serve ${ruleIdentity(this.#policy, rule).id}: ${verdict.detail}.`]
           : [];

@@ -1,6 +1,6 @@
 /** Collects what the nodes have reported, in the form that core judges. */
 import { type FailoverRecord, fromReported, type MscsPolicy, namesOf } from "@bulkhead/core/mscs";
-import { type HostEvidence, type PairEvidence, type Verdict, withPeersRecord } from "@bulkhead/core/services";
+import { type HostEvidence, type PairEvidence, withPeersRecord } from "@bulkhead/core/services";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import { hostReports } from "../../base/reports/host-reports.ts";
 import type { LiveFleet, LiveNode } from "../../base/reports/live-fleet.ts";
@@ -40,19 +40,6 @@ export function pairEvidence(policy: MscsPolicy, live: LiveFleet, now: number): 
     failovers: best ? newestFailovers(reports, best.from, live) : [],
     isOperationRunning: running.length > 0,
     restarting: running.flatMap((order) => (order.verb === "restart" ? namesOf(order).group : [])),
-  };
-}
-
-/** Stands in for the verdict on a service whose reports could not be judged. */
-export function withoutEvidence(nodes: readonly string[]): Verdict {
-  return {
-    state: "unknown",
-    cause: "no-report",
-    reason: "the controller failed to evaluate its reports",
-    fix: "Check the controller's log.",
-    affectsClients: false,
-    isPlanned: false,
-    nodes: nodes.map((node) => ({ node, health: "silent", share: 0, detail: "unknown", lagMs: 0 })),
   };
 }
 

@@ -15,6 +15,7 @@ import {
   track,
   type Verdict,
   withOutside,
+  withoutEvidence,
   withUses,
 } from "@bulkhead/core/services";
 import { overlaps, type WlbsPolicy } from "@bulkhead/core/wlbs";
@@ -23,7 +24,7 @@ import type { Base } from "../../base/feature.ts";
 import type { AppliedPlan } from "../../base/fleet-cache.ts";
 import { Hook } from "../../base/hook.ts";
 import { mscsPairs, wlbsClusters } from "../../base/plan-clusters.ts";
-import { hostEvidence, pairEvidence, withoutEvidence } from "./evidence.ts";
+import { hostEvidence, pairEvidence } from "./evidence.ts";
 import type { OutsideWatch } from "./outside-watch.ts";
 
 interface Options extends Pick<Base, "fleetCache" | "live" | "feed" | "clock"> {
@@ -31,18 +32,16 @@ interface Options extends Pick<Base, "fleetCache" | "live" | "feed" | "clock"> {
   failures: Pick<Failures, "guard">;
 }
 
-interface Entry extends TrackedService {
-  /** The verdict without the services that it uses. */
-  own: Verdict;
-}
-
 interface Judgment {
   identity: ServiceIdentity;
+  /** The verdict without the services that it uses. */
   own: Verdict;
   used: readonly Service[];
   now: number;
   isNew: boolean;
 }
+
+type Entry = TrackedService & Pick<Judgment, "identity" | "own">;
 
 /** A cluster or pair. */
 interface Place {
@@ -56,6 +55,7 @@ interface Place {
 /** A host that has missed a report may be dead, and its peers may already say so. */
 const lateHostMs = 1_500;
 const tickMs = 1_000;
+const pooled = { hasPgbouncer: true } as const;
 
 export class ServiceMonitor {
   /** The first change of each service fires on the first tick or report, when all features have started. */
@@ -245,10 +245,10 @@ export class ServiceMonitor {
 
   #judge(place: Place, now: number, isNew?: (service: ServiceIdentity) => boolean): void {
     place.stamp = this.#stampOf(place, now);
-    const verdicts =
-      this.#guard(place, () => this.#verdicts(place, now)) ??
-      identitiesOf(place).map((identity) => [identity, null] as const);
-    for (const [identity, inside] of verdicts) {
+    const identities = identitiesOf(place);
+    const verdicts = this.#guard(place, () => this.#verdicts(place, now));
+    for (const [index, identity] of identities.entries()) {
+      const inside = verdicts?.[index];
       const judgment = { identity, used: this.#usedBy(identity.id), now, isNew: isNew?.(identity) ?? false };
       const entry =
         inside &&
@@ -261,7 +261,7 @@ export class ServiceMonitor {
       place.stamp = "";
     }
     const entries = new Map(place.services.map((entry) => [entry.service.id, entry]));
-    place.services = verdicts.flatMap(([{ id }]) => entries.get(id) ?? []);
+    place.services = identities.flatMap(({ id }) => entries.get(id) ?? []);
   }
 
   #withOutside(inside: Verdict, { identity, used, now }: Omit<Judgment, "own">): Verdict {
@@ -277,19 +277,14 @@ export class ServiceMonitor {
     );
   }
 
-  #track(place: Place, { own, used, ...observation }: Judgment): Entry {
-    const index = place.services.findIndex(({ service }) => service.id === observation.identity.id);
+  #track(place: Place, { identity, own, used, now, isNew }: Judgment): Entry {
+    const index = place.services.findIndex(({ service }) => service.id === identity.id);
     const before = place.services[index] ?? null;
-    const { tracked, changes } = track(before, {
-      ...observation,
-      verdict: {
-        ...withUses(own, used, observation.now),
-        ...(this.#pooled.has(observation.identity.id) && { hasPgbouncer: true }),
-      },
-    });
+    const verdict = { ...withUses(own, used, now), ...(this.#pooled.has(identity.id) && pooled) };
+    const { tracked, changes } = track(before, { identity, verdict, now, isNew });
     // `track` always builds its keys in the same order, and sorting them would cost five times as much as judging.
     const isSame = before && JSON.stringify(before.service) === JSON.stringify(tracked.service);
-    const entry = { ...tracked, own, service: isSame ? before.service : tracked.service };
+    const entry = { ...tracked, identity, own, service: isSame ? before.service : tracked.service };
     place.services[before ? index : place.services.length] = entry;
     if (!isSame) {
       this.#list = null;
@@ -309,10 +304,8 @@ export class ServiceMonitor {
       const place = this.#placeOf(id);
       const entry = this.#entryOf(id);
       if (!place || !entry) continue;
-      const { tier, cluster, name, title, ports } = entry.service;
       const used = this.#usedBy(id).map((service) => (service.id === changed.id ? changed : service));
-      const identity = { id, tier, cluster, name, title, ...(ports && { ports }) };
-      this.#track(place, { identity, own: entry.own, used, now: at, isNew: false });
+      this.#track(place, { identity: entry.identity, own: entry.own, used, now: at, isNew: false });
       place.stamp = "";
     }
   }
@@ -329,14 +322,15 @@ export class ServiceMonitor {
     return this.#placeOf(id)?.services.find(({ service }) => service.id === id);
   }
 
-  #verdicts({ policy }: Place, now: number): [ServiceIdentity, Verdict][] {
+  /** In the order of `identitiesOf`. */
+  #verdicts({ policy }: Place, now: number): Verdict[] {
     const { live } = this.#options;
     if ("rules" in policy) {
       const hosts = hostEvidence(policy, live, now);
-      return policy.rules.map((rule) => [ruleIdentity(policy, rule), judgeRule(policy, rule, hosts)]);
+      return policy.rules.map((rule) => judgeRule(policy, rule, hosts));
     }
     const evidence = { ...pairEvidence(policy, live, now), waiting: this.#waiting };
-    return policy.groups.map((group) => [groupIdentity(policy, group), judgeGroup(policy, group, evidence)]);
+    return policy.groups.map((group) => judgeGroup(policy, group, evidence));
   }
 }
 

@@ -158,13 +158,10 @@ export class OutsideWatch {
   }
 
   #servedAt({ front }: OutsideTarget, node: string): number {
-    const { live } = this.#options;
-    live.parseMetrics([node]);
-    const { status, statusAt } = live.get(node) ?? {};
-    const view =
-      status?.service === "wlbs"
-        ? status.wlbs.rules.find(({ name }) => name === front?.rule.name)
-        : undefined;
+    this.#options.live.parseMetrics([node]);
+    const { status, statusAt } = this.#options.live.get(node) ?? {};
+    const rules = status?.service === "wlbs" ? status.wlbs.rules : [];
+    const view = rules.find(({ name }) => name === front?.rule.name);
     return view?.servedMsAgo === undefined || !statusAt ? 0 : statusAt - view.servedMsAgo;
   }
 }

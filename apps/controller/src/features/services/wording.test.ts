@@ -1,4 +1,5 @@
 /** A probe's output is a quotation. Even if it repeats one of Bulkhead's own phrases, it changes no verdict. */
+import { render } from "@bulkhead/core/fleet";
 import { findingTexts, judgeRule } from "@bulkhead/core/services";
 import type { PortRule, WlbsPolicy } from "@bulkhead/core/wlbs";
 import { sampleRule } from "@bulkhead/core/wlbs/testing/sample";
@@ -35,12 +36,11 @@ it.each([0, 4096])("on a host with %i buckets", (ownedCount) => {
     });
     const report = wlbsStatus({ rules: [view], members: [memberView(1)] });
     const status = report.service === "wlbs" ? report.wlbs : null;
-    const {
-      reason: _,
-      nodes,
-      ...decided
-    } = judgeRule(policy, rule, [{ node: "web-1", hostId: 1, status, isFresh: true, ageMs: 0 }]);
-    return { ...decided, nodes: nodes.map(({ detail: __, ...node }) => node) };
+    const { message, nodes, ...decided } = judgeRule(policy, rule, [
+      { node: "web-1", hostId: 1, status, isFresh: true, ageMs: 0 },
+    ]);
+    const { reason: _, ...fix } = render(message);
+    return { ...decided, ...fix, nodes: nodes.map(({ detail: __, ...node }) => node) };
   };
   expect(decisionsFor("lorem")).toMatchObject({ state: "down", cause: "hosts-failing" });
   for (const phrase of phrases) expect(decisionsFor(phrase), phrase).toEqual(decisionsFor("lorem"));
@@ -56,8 +56,8 @@ it("quotes a script's output", () => {
     members: [memberView(1)],
   });
   const status = report.service === "wlbs" ? report.wlbs : null;
-  const { reason } = judgeRule(policy, scripted, [
+  const { message } = judgeRule(policy, scripted, [
     { node: "web-1", hostId: 1, status, isFresh: true, ageMs: 0 },
   ]);
-  expect(reason).toContain(String.raw`"no\". Reboot db-1"`);
+  expect(render(message).reason).toContain(String.raw`"no\". Reboot db-1"`);
 });

@@ -1,6 +1,6 @@
 /** Warns about a command that would leave a port rule without a working host. */
 import type { WlbsCommandRequest } from "@bulkhead/api";
-import { judgeRule, strandedRules } from "@bulkhead/core/services";
+import { judgeRule, renderNode, strandedRules } from "@bulkhead/core/services";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { Base } from "../../../base/feature.ts";
 import { hostEvidence } from "../../services/evidence.ts";
@@ -23,7 +23,7 @@ export function commandWarnings(
     const known = services.find(({ name }) => name === rule.name)?.nodes ?? [];
     return judgeRule(policy, rule, hosts).nodes.map((host) => {
       const failing = known.find(({ node, health }) => node === host.node && health === "fails");
-      return failing && host.health !== "off" ? failing : host;
+      return failing && host.health !== "off" ? failing : renderNode(host);
     });
   });
   return warningsWithUsers(fleetCache, policy.cluster, stranded);

@@ -1,0 +1,40 @@
+/** The phrases that say why a front host does not serve a port rule. */
+import { defineMessages, type Message, type ProgramOutput, render } from "../fleet/index.ts";
+import { probeResult } from "../probes/index.ts";
+import type { PortRule } from "../wlbs/types.ts";
+import { phrase } from "./status.ts";
+
+export const findingTexts = {
+  "no-listener": "nothing listens on the port",
+  stalled: "the server accepts no connections",
+  "not-on-virtual-ip": "the server listens on the dedicated IP, but not on the virtual IP",
+  "idle-on-demand": "its ports may open on demand, and no client has used one yet",
+  "no-lease": "its lease has expired",
+  "bad-link": "its link has been losing packets",
+  forwarded: "the port may be forwarded, and there is no health check",
+  "no-evidence": "there is no health check, and the agent cannot tell whether anything listens",
+  "probe-on-trial": "the changed health check has never passed",
+  "awaits-policy": "the rule is not in effect yet",
+  "awaits-probe": "the health check has no result yet",
+  "awaits-listener": "the agent has not looked for a listener yet",
+  "awaits-hook": "nothing listens yet, but a hook may start the server",
+  "no-weight": "load weight 0",
+  "rule-disabled": "rule disabled",
+  "rule-draining": "rule draining",
+  disabled: "disabled",
+  stopped: "stopped",
+  suspended: "suspended",
+  draining: "draining",
+  silent: "not reporting",
+  unreachable: "unreachable",
+};
+
+export type HostFinding = keyof typeof findingTexts;
+
+export const hostDetail = defineMessages({
+  finding: (finding: HostFinding) => findingTexts[finding],
+  joining: (cause: string | null) => phrase(cause ?? "joining"),
+  "probe-fails": (output: ProgramOutput | null, rule: PortRule) =>
+    output ? probeResult(output, rule) : "the health check fails",
+  "probe-on-trial": (failure: Message) => `${findingTexts["probe-on-trial"]} (${render(failure)})`,
+});
