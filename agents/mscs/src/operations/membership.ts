@@ -113,7 +113,7 @@ function drainStep(cluster: LocalCluster, node: string): OperationStep {
   };
 }
 
-function nothingToDrain(node: string): CommandProgress {
+function nothingToDrain(node: string): CommandProgress<string> {
   return { state: "done", message: `Pacemaker is not running on ${node}` };
 }
 
@@ -132,7 +132,7 @@ function waitForLeaveStep(node: string): OperationStep {
   };
 }
 
-function upProgress(view: ClusterView, node: string): CommandProgress {
+function upProgress(view: ClusterView, node: string): CommandProgress<string> {
   const state = view.nodes.find((item) => item.name === node)?.state ?? "unknown";
   if (view.engineBlind === null && (state === "up" || state === "paused"))
     return { state: "done", message: `${node} is a member of the pair again` };

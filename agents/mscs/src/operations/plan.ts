@@ -1,5 +1,6 @@
 /** The plan for a command: its steps, and the cleanup that must always run. */
 
+import type { Message } from "@bulkhead/core/fleet";
 import type { CibModel, ClusterView, CommandProgress, MscsPolicy, PairCommand } from "@bulkhead/core/mscs";
 import type { GroupStop } from "@bulkhead/core/pools";
 import type { PacemakerActions } from "@bulkhead/pacemaker";
@@ -11,7 +12,7 @@ export interface OperationStep {
   stops?: GroupStop[];
   begin(): Promise<void>;
   /** Polled until it reports done. Without it, the step is done as soon as `begin` resolves. */
-  progress?(view: ClusterView): CommandProgress | Promise<CommandProgress>;
+  progress?(view: ClusterView): CommandProgress<Message | string> | Promise<CommandProgress<string>>;
   /** The completion message for a step without `progress`. Defaults to `text`. */
   done?: string;
 }

@@ -31,6 +31,7 @@ import {
   prerequisiteGroups,
   promotionProgress,
   recopyProgress,
+  renderProgress,
   resourceId,
   resourceViewOf,
   resumeProgress,
@@ -391,7 +392,7 @@ function confirmOffPlan(input: PlanInput): OperationPlan {
       text: `Waiting for ${serviceId(tools.policy.cluster, name)}`,
       begin: () => Promise.resolve(),
       progress(view) {
-        const progress = onlineProgress(view, onlineCommand);
+        const progress = renderProgress(onlineProgress(view, onlineCommand));
         const { state, message } = progress;
         return { ...progress, message: `${message}${state === "waiting" ? "" : note.replace(/\.$/, "")}` };
       },

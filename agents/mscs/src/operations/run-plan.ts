@@ -1,6 +1,6 @@
 /** Runs the steps of a plan in order, until it completes, fails or times out. */
 import { errorText } from "@bulkhead/core/fleet";
-import type { ClusterView, PairOperation } from "@bulkhead/core/mscs";
+import { type ClusterView, type PairOperation, renderProgress } from "@bulkhead/core/mscs";
 import type { PacemakerRunner } from "@bulkhead/pacemaker";
 import { sleep, type WaitContext } from "../wait.ts";
 import type { Handover } from "./handover.ts";
@@ -65,7 +65,7 @@ async function runStep(context: RunContext, running: RunningStep): Promise<Outco
     await step.begin();
     if (step.progress === undefined) return { state: "done", message: step.done ?? step.text };
     for (let view = await context.runner.read(); ; view = await nextView(context)) {
-      const { state, message, isAcceptable, isFinal } = await step.progress(view);
+      const { state, message, isAcceptable, isFinal } = renderProgress(await step.progress(view));
       const now = context.clock.monotonicMs();
       acceptAt = isAcceptable ? (acceptAt ?? Math.min(endsAt, now + standbyWaitMs)) : null;
       const waitingFor = view.engineBlind ?? message;

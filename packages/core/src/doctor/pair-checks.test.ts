@@ -1,4 +1,5 @@
 import { expect, it, onTestFinished } from "vitest";
+import { render } from "../fleet/index.ts";
 import { fault, type PairCheck } from "../mscs/checks/check.ts";
 import type { CommandContext } from "../mscs/commands/context.ts";
 import { checkLastCopy, checkTakeover } from "../mscs/commands/takeover-guard.ts";
@@ -57,9 +58,9 @@ it("one entry in the catalog refuses a move and a drain, and ends the protection
   const [policy, view] = [samplePair(), sampleView()];
   const refusal = { message: expect.stringContaining("db-2 is too hot") };
 
-  expect(checkTakeover(policy, view, { group: "sql", to: "db-2" })).toMatchObject(refusal);
+  expect(render(checkTakeover(policy, view, { group: "sql", to: "db-2" })!)).toMatchObject(refusal);
   const order = { verb: "pause", mode: "drain", object: { kind: "node", name: "db-1" } };
-  expect(checkLastCopy({ policy, view, order } as CommandContext)).toMatchObject(refusal);
+  expect(render(checkLastCopy({ policy, view, order } as CommandContext)!)).toMatchObject(refusal);
   expect(protectionOf(protectionGaps(policy, { view, witnessOnline: true, reports: [] })).why).toContain(
     "db-2 cannot take over data/sql: db-2 is too hot. Cool it",
   );

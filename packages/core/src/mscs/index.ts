@@ -25,7 +25,6 @@ export { moveWarnings } from "./commands/move-warnings.ts";
 export * from "./commands/objects.ts";
 export * from "./commands/progress.ts";
 export * from "./commands/replica-commands.ts";
-export { pairCommandRules } from "./commands/rules.ts";
 export * from "./commands/table.ts";
 export * from "./fencing/attempts.ts";
 export * from "./fencing/devices.ts";

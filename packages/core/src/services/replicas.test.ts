@@ -4,7 +4,13 @@ import { render } from "../fleet/index.ts";
 import type { PairCommand, PairOperation } from "../mscs/commands/command.ts";
 import { followingMoves, groupsNeedingTwoNodes } from "../mscs/commands/group-links.ts";
 import { refusePairCommand, resolvePairCommand } from "../mscs/commands/guard.ts";
-import { drainProgress, moveProgress, offlineProgress, onlineProgress } from "../mscs/commands/progress.ts";
+import {
+  drainProgress,
+  moveProgress,
+  offlineProgress,
+  onlineProgress,
+  renderProgress,
+} from "../mscs/commands/progress.ts";
 import { emptyHistory, failoversOf, type HistoryEvent, stepHistory } from "../mscs/history/history.ts";
 import { protectionGaps, protectionOf } from "../mscs/live/protection.ts";
 import type { ClusterView, GroupView } from "../mscs/live/view.ts";
@@ -170,7 +176,7 @@ describe("a group without a primary", () => {
   it("is down, with what its resource agent needs as the fix", () => {
     const view = viewOf(replicatedGroup(stopped, { ...staleReplica, needs }));
     expect(service(view)).toMatchObject({ state: "down", cause: "no-primary", isPlanned: false, fix: needs });
-    expect(onlineProgress(view, command({ verb: "online" }))).toEqual({
+    expect(renderProgress(onlineProgress(view, command({ verb: "online" })))).toEqual({
       state: "failed",
       message: `data/sql is not online: db has no primary. ${needs.slice(0, -1)}`,
     });
@@ -190,7 +196,7 @@ describe("a group without a primary", () => {
 });
 
 describe("a switchover", () => {
-  const progress = (group: GroupView) => moveProgress(viewOf(group), command({ to: "db-2" }));
+  const progress = (group: GroupView) => renderProgress(moveProgress(viewOf(group), command({ to: "db-2" })));
 
   it("is done when the new primary serves, and then waits briefly for the new replica", () => {
     expect(progress(replicatedGroup(replica, replica))).toEqual({

@@ -8,8 +8,8 @@ import {
   type MscsPolicy,
   type MscsVerb,
   type PairCommand,
+  pairCommandConsequence,
   pairCommandLabel,
-  pairCommandRules,
   pairCommandSpec,
   refusePairCommand,
   resolvePairCommand,
@@ -130,7 +130,7 @@ export function previewCommand(
   if (policy === null) return { to: null, lines: [] };
   const whole: PairCommand = { to: null, mode: null, deadlineS: null, ...given };
   const order = view === null ? whole : resolvePairCommand(policy, view, whole);
-  const consequence = pairCommandRules(order.verb).consequence?.({ policy, view, order });
+  const consequence = pairCommandConsequence({ policy, view, order });
   return { to: order.to, lines: consequence ? [disruptive(consequence)] : [] };
 }
 

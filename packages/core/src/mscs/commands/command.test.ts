@@ -23,6 +23,7 @@ import {
   offlineProgress,
   offProgress,
   onlineProgress,
+  renderProgress,
 } from "./progress.ts";
 
 const policy = samplePair();
@@ -187,11 +188,11 @@ it("tracks a move, a start and a stop to completion", () => {
   const move = command({ to: "db-2" });
   expect(moveProgress(view, move).state).toBe("waiting");
   expect(moveProgress(seen("pending", "db-2"), move).state).toBe("waiting");
-  expect(moveProgress(seen("online", "db-2"), move)).toEqual({
+  expect(renderProgress(moveProgress(seen("online", "db-2"), move))).toEqual({
     state: "done",
     message: "data/sql is online on db-2",
   });
-  expect(onlineProgress(seen("failed", null), command({ verb: "online" }))).toMatchObject({
+  expect(renderProgress(onlineProgress(seen("failed", null), command({ verb: "online" })))).toMatchObject({
     state: "failed",
     message: expect.stringContaining("disk failed"),
   });
@@ -209,7 +210,7 @@ it("fails a move to a node where a resource has used up its restarts", () => {
   const own = { ...sampleGroup(), name: "sql" };
   const { threshold } = own.resources.find(({ name }) => name === "disk")!.restart;
   expect(moveProgress(failedOnTarget(threshold), move, own).state).toBe("waiting");
-  expect(moveProgress(failedOnTarget(threshold + 1), move, own)).toMatchObject({
+  expect(renderProgress(moveProgress(failedOnTarget(threshold + 1), move, own))).toMatchObject({
     state: "failed",
     message: expect.stringContaining("disk failed too often: no such device"),
   });
@@ -238,7 +239,9 @@ it("detects a failure and reports its outcome", () => {
   const fail = command({ verb: "fail", object: db });
   expect(failureSeen(view, view, fail).state).toBe("waiting");
   expect(failureSeen(view, seen("pending", "db-1"), fail).state).toBe("done");
-  expect(failureOutcome(seen("online", "db-2"), fail).message).toContain("online again on db-2");
+  expect(renderProgress(failureOutcome(seen("online", "db-2"), fail)).message).toContain(
+    "online again on db-2",
+  );
   expect(failureOutcome(seen("failed", null), fail).state).toBe("failed");
   expect(clearProgress(seen("failed", null), command({ verb: "clear" })).state).toBe("waiting");
   expect(clearProgress(view, command({ verb: "clear" })).state).toBe("done");

@@ -1,6 +1,6 @@
 /** Looks up a command's target group, resource or node in the policy and the view. */
 
-import type { ClusterView, GroupView, ResourceView } from "../live/view.ts";
+import type { ClusterView, GroupView, NodeState, NodeView, ResourceView } from "../live/view.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
 import type { PairCommand } from "./command.ts";
 
@@ -26,6 +26,13 @@ export function resourceViewOf(view: ClusterView, command: PairCommand): Resourc
   const { group, resource } = namesOf(command);
   return groupViewOf(view, group)?.resources.find((item) => item.name === resource);
 }
+
+export function nodeViewOf(view: ClusterView, name: string | null): NodeView | undefined {
+  return view.nodes.find((node) => node.name === name);
+}
+
+export const nodeStateOf = (view: ClusterView, name: string | null): NodeState =>
+  nodeViewOf(view, name)?.state ?? "unknown";
 
 /** The other node of the pair, or null if `node` is not a member. */
 export function peerOf(policy: MscsPolicy, node: string): string | null {

@@ -4,8 +4,8 @@ import { replicatedPostgresql } from "../resources/replicated-postgresql.ts";
 import { sampleCommon, sampleGroup, samplePair, sampleView } from "../testing/sample.ts";
 import { primary, replica, replicatedGroup, staleReplica } from "../testing/sample-replicas.ts";
 import type { PairCommand } from "./command.ts";
-import { refusePairCommand, resolvePairCommand } from "./guard.ts";
-import { promotionConsequence, promotionProgress, recopyProgress } from "./replica-commands.ts";
+import { pairCommandConsequence, refusePairCommand, resolvePairCommand } from "./guard.ts";
+import { promotionProgress, recopyProgress } from "./replica-commands.ts";
 
 type Instance = Omit<InstanceView, "node">;
 
@@ -54,7 +54,7 @@ it("refuses a promotion while the other node may still be the primary, and for o
 it("quotes the loss, and is done only if the chosen node is the primary", () => {
   const view = viewOf(off, behind);
   const order = resolve(view, "promote");
-  expect(promotionConsequence({ policy, view, order })).toMatch(/^Commits after 12:00 are lost\. /);
+  expect(pairCommandConsequence({ policy, view, order })).toMatch(/^Commits after 12:00 are lost\. /);
   const views = [view, viewOf(off, primary), viewOf(primary, staleReplica)];
   expect(views.map((each) => promotionProgress(each, order).state)).toEqual(["waiting", "done", "failed"]);
 });

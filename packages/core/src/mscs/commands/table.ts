@@ -1,6 +1,6 @@
 /**
  * The single definition of every command to a pair. The wire format, both CLIs, the deadline, the event text and the
- * console's menus are derived from it. Every agent loads it, so the commands' own checks are in `rules.ts`.
+ * console's menus are derived from it. Every agent loads it, so the commands' own checks are in `*-commands.ts`.
  */
 import { serviceId } from "../../fleet/index.ts";
 import type { FailoverCause } from "../history/failovers.ts";

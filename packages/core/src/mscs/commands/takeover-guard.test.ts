@@ -1,5 +1,6 @@
 /** Draining a node of a strict database. */
 import { expect, it } from "vitest";
+import { render } from "../../fleet/index.ts";
 import { sampleCommon, sampleGroup, samplePair, sampleView } from "../testing/sample.ts";
 import { primary, replica, replicatedGroup } from "../testing/sample-replicas.ts";
 import type { MscsResource } from "../types.ts";
@@ -9,11 +10,12 @@ import { checkStrictDrain } from "./takeover-guard.ts";
 function pause({ strict = true, mode = "drain", name = "db-2", group = replicatedGroup(primary, replica) }) {
   const resources = [{ ...sampleCommon("db"), type: "replicatedPostgresql", strict }] as MscsResource[];
   const command = { verb: "pause", mode, object: { kind: "node", name } } as PairCommand;
-  return checkStrictDrain({
+  const refusal = checkStrictDrain({
     policy: samplePair({ groups: [sampleGroup({ resources })] }),
     view: sampleView({ groups: [group] }),
     order: command,
   });
+  return refusal && render(refusal);
 }
 
 it.each(["db-1", "db-2"])("refuses to drain %s", (name) => {

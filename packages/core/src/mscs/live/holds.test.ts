@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { drainProgress, moveProgress } from "../commands/progress.ts";
+import { drainProgress, moveProgress, renderProgress } from "../commands/progress.ts";
 import type { CrmMonData } from "../pacemaker/crm-mon-data.ts";
 import { sampleGroupView, sampleResourceView, sampleView } from "../testing/sample.ts";
 import { withHeldAddresses } from "./holds.ts";
@@ -54,7 +54,7 @@ it("names a node that could not hold connections in the result of a move or drai
   const view = sampleView({ nodes, groups: [group] });
   const note = "db-2 may have refused new connections meanwhile: nft is not installed";
   const command = { object: { kind: "group", name: "sql" }, to: "db-1" } as never;
-  expect(moveProgress(view, command).message).toBe(`data/sql is online on db-1. ${note}`);
-  expect(drainProgress(view, "db-2", [{ ...group, owner: "db-2" }]).message).toContain(note);
-  expect(drainProgress(view, "db-2", [group]).message).toBe("No groups are running on db-2");
+  expect(renderProgress(moveProgress(view, command)).message).toBe(`data/sql is online on db-1. ${note}`);
+  expect(renderProgress(drainProgress(view, "db-2", [{ ...group, owner: "db-2" }])).message).toContain(note);
+  expect(renderProgress(drainProgress(view, "db-2", [group])).message).toBe("No groups are running on db-2");
 });

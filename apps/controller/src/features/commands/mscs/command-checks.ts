@@ -9,7 +9,7 @@ import {
   type MscsPolicy,
   namesOf,
   type PairCommand,
-  pairCommandRules,
+  pairCommandConsequence,
   servingNodes,
 } from "@bulkhead/core/mscs";
 
@@ -54,9 +54,7 @@ export function unconfirmed(
   view: ClusterView | null,
   { order, confirm, usersOf }: { order: PairCommand; confirm: boolean; usersOf(groups: string[]): string[] },
 ): Refusal | null {
-  const effect = confirm
-    ? null
-    : (pairCommandRules(order.verb).consequence?.({ policy, view, order }) ?? null);
+  const effect = confirm ? null : pairCommandConsequence({ policy, view, order });
   if (effect === null) return null;
   const reason = [effect, ...usersOf(stoppedGroups(policy, view, order))].join(" ");
   return createRefusal("B-confirm", commandObjects(policy.cluster, order), {
