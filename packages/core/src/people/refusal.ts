@@ -2,18 +2,37 @@
 
 import { createRefusal } from "../fleet/refusals/create.ts";
 import type { Refusal } from "../fleet/refusals/refusal.ts";
+import { defineMessages, render } from "../fleet/text/message.ts";
 import { allows, clustersText, type Grant, grantText } from "./grant.ts";
 import { may, type Permission, permissions, type RoleId, roleIds } from "./roles.ts";
 import { authStepRefusals, type PendingAuthStep } from "./sign-in.ts";
 
+const say = defineMessages({
+  "role-limited": (grant: Grant) => ({
+    hint: `Your role is ${grantText(grant)}. This requires a fleet-wide role.`,
+    refusal: outOfScope(grant, "This action applies to the whole fleet"),
+  }),
+  "permission-missing": (role: RoleId, permission: Permission) => {
+    const able = roleIds.filter((id) => may(id, permission));
+    return {
+      hint: `Your role is ${role}. This requires the ${able.length > 1 ? `${able.slice(0, -1).join(", ")} or ` : ""}${able.at(-1)} role.`,
+      refusal: createRefusal("B-role", [], {
+        message: `The role "${role}" is not allowed to ${permissions[permission]}`,
+        reason: `This requires the "${permission}" permission, which these roles have: ${able.join(", ")}.`,
+        cure: "Ask a colleague with one of these roles, or ask an admin to change your role.",
+      }),
+    };
+  },
+});
+
+const denial = (grant: Grant, permission: Permission) =>
+  may(grant.role, permission)
+    ? say("role-limited", grant)
+    : say("permission-missing", grant.role, permission);
+
 /** A short explanation for a disabled control, or null if the role allows the action. */
 export function roleBlockedBy(grant: Grant, permission: Permission): string | null {
-  const { role } = grant;
-  if (allows(grant, permission)) return null;
-  if (may(role, permission)) return `Your role is ${grantText(grant)}. This requires a fleet-wide role.`;
-  const able = rolesWith(permission);
-  const last = able.pop();
-  return `Your role is ${role}. This requires the ${able.length > 0 ? `${able.join(", ")} or ` : ""}${last} role.`;
+  return allows(grant, permission) ? null : render(denial(grant, permission)).hint;
 }
 
 /** Returns null if the action is allowed. A limited role is refused unless `reach` is "own": the action stays within its clusters. */
@@ -22,15 +41,9 @@ export function refuseRole(
   permission: Permission,
   reach: "fleet" | "own" = "fleet",
 ): Refusal | null {
-  const { role, clusters, owes } = grant;
-  if (owes === "factor") return authStepRefusals.factor;
-  if (allows(grant, permission) && (clusters === null || reach === "own")) return null;
-  if (may(role, permission)) return outOfScope(grant, "This action applies to the whole fleet");
-  return createRefusal("B-role", [], {
-    message: `The role "${role}" is not allowed to ${permissions[permission]}`,
-    reason: `This requires the "${permission}" permission, which these roles have: ${rolesWith(permission).join(", ")}.`,
-    cure: "Ask a colleague with one of these roles, or ask an admin to change your role.",
-  });
+  if (grant.owes === "factor") return authStepRefusals.factor;
+  if (allows(grant, permission) && (grant.clusters === null || reach === "own")) return null;
+  return render(denial(grant, permission)).refusal;
 }
 
 export function outOfScope(grant: Pick<Grant, "clusters">, message: string): Refusal {
@@ -40,5 +53,3 @@ export function outOfScope(grant: Pick<Grant, "clusters">, message: string): Ref
     cure: "Ask a fleet-wide admin to do it, or to extend your role.",
   });
 }
-
-const rolesWith = (permission: Permission): RoleId[] => roleIds.filter((id) => may(id, permission));

@@ -1,9 +1,17 @@
 /** Plans the handover of a cluster's virtual IPs from keepalived, or back to it. */
-import { cureWith } from "../fixes/fix.ts";
-import { createRefusal, formatList, type Refusal, type RefusalText, serviceId } from "../fleet/index.ts";
+import {
+  createRefusal,
+  type Message,
+  messageKey,
+  type Refusal,
+  type RefusalText,
+  render,
+  serviceId,
+} from "../fleet/index.ts";
 import { probeResult } from "../probes/probed.ts";
 import { type KeepalivedMachine, type KeepalivedUse, keepalivedUse } from "./keepalived.ts";
 import { addressesOf } from "./rule-traffic.ts";
+import { refusal, step, warning } from "./switch-texts.ts";
 import type { HostState, PortRule, RuleView, WlbsPolicy } from "./types.ts";
 
 export type SwitchTarget = "cluster" | "keepalived";
@@ -53,12 +61,13 @@ export interface SwitchFacts {
 }
 
 type Member = SwitchMachine & { use: KeepalivedUse | null };
-type Part = Pick<SwitchPlan, "steps" | "warnings" | "isServedMeanwhile" | "isInPlace" | "returns"> & {
-  refusals: RefusalText[];
+type Part = Pick<SwitchPlan, "isServedMeanwhile" | "isInPlace" | "returns"> & {
+  steps: Message[];
+  warnings: Message[];
+  refusals: Message<RefusalText>[];
   first: Member | undefined;
 };
 
-const names = (members: readonly Member[]): string => formatList(members.map(({ node }) => node));
 const isHost = ({ hostState }: Member): boolean => hostState !== null;
 const isStarted = ({ hostState }: Member): boolean => hostState !== null && hostState !== "stopped";
 const isRunning = ({ use }: Member): boolean => use?.role === "master" || use?.role === "backup";
@@ -71,14 +80,16 @@ export function planSwitch(facts: SwitchFacts, request: SwitchRequest): SwitchPl
   const { cluster, vips } = facts.policy;
   const addresses = vips.map(({ address }) => address);
   const members = facts.machines.map((machine) => ({ ...machine, use: keepalivedUse(machine, addresses) }));
-  const { first, ...part } =
+  const { first, steps, warnings, refusals, ...course } =
     request.to === "cluster" ? toCluster(facts, members, request) : toKeepalived(facts, members);
   const blocked = members.flatMap((member) => obstacleOf(cluster, member));
   return {
     cluster,
     to: request.to,
-    ...part,
-    refusals: (blocked.length > 0 ? blocked : part.refusals).map((words) => switchRefusal(cluster, words)),
+    steps: steps.map(render),
+    warnings: warnings.map(render),
+    refusals: (blocked.length > 0 ? blocked : refusals).map((one) => switchRefusal(cluster, render(one))),
+    ...course,
     nodes: [...new Set([first ?? [], members].flat().map(({ node }) => node))],
   };
 }
@@ -87,13 +98,9 @@ export function switchRefusal(cluster: string, words: RefusalText): Refusal {
   return createRefusal("B-switch", [["wlbs-cluster", cluster]], words);
 }
 
-function obstacleOf(cluster: string, { node, obstacle, hostState }: Member): RefusalText[] {
-  const reason =
-    "Every host and every keepalived must take part, or two machines could answer for a virtual IP.";
-  if (obstacle !== null)
-    return [{ message: `${node} cannot take part in the switch`, reason, cure: obstacle }];
-  const cure = cureWith`${{ kind: "host", verb: "resume", cluster, host: node }}.`;
-  return hostState === "suspended" ? [{ message: `${node} is suspended`, reason, ...cure }] : [];
+function obstacleOf(cluster: string, { node, obstacle, hostState }: Member): Message<RefusalText>[] {
+  if (obstacle !== null) return [refusal("cannot-take-part", node, obstacle)];
+  return hostState === "suspended" ? [refusal("suspended", cluster, node)] : [];
 }
 
 function toCluster(
@@ -127,45 +134,30 @@ function toCluster(
   const others = live.filter((member) => member !== first && isRunning(member));
   const isServedMeanwhile = others.length > 0 && !master;
   const steps = first && [
-    ...(master && others.length > 0
-      ? [`Keep the clients on ${master.node} by first stopping keepalived on ${names(others)}.`]
-      : []),
-    `Start ${first.node}${isRunning(first) ? " in place of its keepalived" : ""}, and check that it serves every port rule.`,
-    ...(isServedMeanwhile
-      ? [`If it does, move the clients to it, and stop keepalived on ${names(others)}, backups first.`]
-      : []),
-    ...(rest.length > 0 ? [`Start ${names(rest)}.`] : []),
-    "Check that the cluster serves, and that no other machine answers for its virtual IPs.",
-    ...(live.length > 0
-      ? [`Disable keepalived on ${names(live)}, so that it stays stopped after a reboot.`]
-      : []),
-    ...returns.map(({ rule, node }) => `Move the clients of ${serviceId(cluster, rule)} back to ${node}.`),
+    ...(master && others.length > 0 ? [step("stop-backups", master.node, others)] : []),
+    step("start-first", first.node, isRunning(first)),
+    ...(isServedMeanwhile ? [step("move-clients", others)] : []),
+    ...(rest.length > 0 ? [step("start-hosts", rest)] : []),
+    step("verify"),
+    ...(live.length > 0 ? [step("disable-keepalived", live)] : []),
+    ...returns.map(({ rule, node }) => step("return-clients", serviceId(cluster, rule), node)),
   ];
   const extras = live.flatMap((member) => otherDuties(policy, member));
-  const gap =
-    first &&
-    heldCount(first) > 0 &&
-    `Clients of ${formatList(first.use?.held ?? [])} wait about a second ${
-      isServedMeanwhile
-        ? `while keepalived moves away from ${first.node}`
-        : `while ${first.node} starts, or longer with a slow heartbeat`
-    }.`;
   const started = hosts.filter(isStarted);
-  const refusals: RefusalText[] = [
+  const withoutUnit = live.filter(({ keepalived }) => keepalived?.units.length === 0);
+  const refusals = [
     ...(started.length > 0
-      ? [alreadyStarted(cluster, started, live)]
-      : strangers.map((one) => noAgent(cluster, one))),
-    ...live.flatMap((member) => (member.keepalived?.units.length === 0 ? [notAUnit(cluster, member)] : [])),
+      ? [refusal("already-started", cluster, started, live)]
+      : strangers.map(({ vip, mac }) => refusal("no-agent", cluster, vip, mac))),
+    ...withoutUnit.map(({ node }) => refusal("not-a-unit", cluster, node)),
     ...(force ? [] : extras),
   ];
+  const gap = isServedMeanwhile ? "wait-for-backup" : "wait-for-host";
   const warnings = [
-    ...(gap ? [gap] : []),
-    ...displaced.map(
-      ({ rule, node }) =>
-        `Clients of ${serviceId(cluster, rule.name)} move from ${node} to ${first?.node} during the switch${rule.hooks ? ", and its hooks run there" : ""}. If that does harm, first make one healthy host the master of all addresses.`,
-    ),
+    ...(first?.use?.held.length ? [warning(gap, first.use.held, first.node)] : []),
+    ...displaced.map((clients) => warning("clients-move", cluster, clients, first?.node)),
     ...hostWarnings(policy, hosts),
-    ...(force ? extras.map(({ message, reason }) => `${message}. ${reason}`) : []),
+    ...(force ? extras.map((extra) => warning("forced", extra)) : []),
   ];
   return {
     first,
@@ -189,65 +181,33 @@ function passesProbes({ rules = [] }: Member): boolean {
 }
 
 /** Failing probes, and scripts that depend on keepalived. Hosts with the same warning share it. */
-function hostWarnings(policy: WlbsPolicy, hosts: readonly Member[]): string[] {
-  const textsOf = ({ rules = [], scriptWarnings = [] }: Member): string[] => [
+function hostWarnings(policy: WlbsPolicy, hosts: readonly Member[]): Message[] {
+  const warningsOf = ({ rules = [], scriptWarnings = [] }: Member): Message[] => [
     ...rules
       .filter(({ health }) => health === "failing")
       .map(({ name, healthText }) => {
         const rule = policy.rules.find((each) => each.name === name);
-        return `${serviceId(policy.cluster, name)}: The probe fails (${probeResult(healthText ?? "no answer", rule)}). If the service works there, correct the probe first.`;
+        return warning(
+          "probe-fails",
+          serviceId(policy.cluster, name),
+          probeResult(healthText ?? "no answer", rule),
+        );
       }),
-    ...scriptWarnings,
+    ...scriptWarnings.map((text) => warning("script", text)),
   ];
-  return [...new Set(hosts.flatMap(textsOf))].map(
-    (text) => `On ${names(hosts.filter((host) => textsOf(host).includes(text)))}, ${text}`,
-  );
+  const distinct = new Map(hosts.flatMap(warningsOf).map((one) => [messageKey(one), one]));
+  return [...distinct].map(([key, shared]) => {
+    const affected = hosts.filter((host) => warningsOf(host).map(messageKey).includes(key));
+    return warning("on-hosts", affected, shared);
+  });
 }
 
-function otherDuties({ cluster, vips }: WlbsPolicy, { node, keepalived }: Member): RefusalText[] {
+function otherDuties({ cluster, vips }: WlbsPolicy, { node, keepalived }: Member): Message<RefusalText>[] {
   if (!keepalived) return [];
-  const reason = `The switch stops all of keepalived on ${node}.`;
-  if (keepalived.problem !== undefined) {
-    const message = `keepalived on ${node} may have other addresses: ${keepalived.problem}`;
-    return [{ message, reason, cure: "If it has none, switch with --force." }];
-  }
+  if (keepalived.problem !== undefined) return [refusal("unknown-addresses", node, keepalived.problem)];
   const all = new Set([...keepalived.vips, ...keepalived.otherAddresses]);
-  const extra = formatList([...all].filter((address) => !vips.some((vip) => vip.address === address)));
-  if (extra === "") return [];
-  const cure = `Add ${extra} to ${cluster}, or move that part of the configuration to another keepalived. If no client needs it, switch with --force.`;
-  return [{ message: `Clients would lose ${extra}, which keepalived on ${node} also serves`, reason, cure }];
-}
-
-function alreadyStarted(cluster: string, started: readonly Member[], live: readonly Member[]): RefusalText {
-  const are = started.length === 1 ? "is" : "are";
-  return {
-    message: `${names(started)} of ${cluster} ${are} already started`,
-    reason: "A switch starts from a stopped cluster.",
-    ...(live.length > 0
-      ? {
-          cure: `If the cluster serves its clients, run systemctl disable --now keepalived on ${names(live)}. Otherwise stop the cluster and switch again.`,
-        }
-      : cureWith`There is nothing to switch. To start the remaining hosts, ${{ kind: "host", verb: "start", cluster, host: null }}.`),
-  };
-}
-
-const byHand = (cluster: string): string =>
-  `If you cannot, stop it yourself, backups first, and run bulkhead wlbs switch ${cluster} --yes right afterward. Clients then wait a few seconds.`;
-
-function noAgent(cluster: string, { vip, mac }: SwitchFacts["strangers"][number]): RefusalText {
-  return {
-    message: `${vip} is in use by ${mac}, which is not a keepalived on an enrolled machine`,
-    reason: "Bulkhead cannot stop it, so two machines would answer for the address.",
-    cure: `Enroll every machine that runs keepalived for it; they need no role in the fleet file. ${byHand(cluster)}`,
-  };
-}
-
-function notAUnit(cluster: string, { node }: Member): RefusalText {
-  return {
-    message: `keepalived on ${node} does not run as a systemd unit`,
-    reason: "Bulkhead could not start it again if the switch fails.",
-    cure: `Run it as keepalived.service. ${byHand(cluster)}`,
-  };
+  const extra = [...all].filter((address) => !vips.some((vip) => vip.address === address));
+  return extra.length > 0 ? [refusal("other-addresses", cluster, node, extra)] : [];
 }
 
 function toKeepalived({ policy }: SwitchFacts, members: readonly Member[]): Part {
@@ -263,53 +223,27 @@ function toKeepalived({ policy }: SwitchFacts, members: readonly Member[]): Part
     Number(member.keepalived?.wasMaster === true);
   const [first] = replaced.toSorted((a, b) => rank(b) - rank(a));
   const running = members.filter(isRunning);
-  if (!first || running.length > 0)
-    return {
-      first,
-      steps: [],
-      warnings: [],
-      refusals: [noWayBack(cluster, running)],
-      isServedMeanwhile: false,
-    };
+  const refused = { first, steps: [], warnings: [], isServedMeanwhile: false };
+  if (running.length > 0) return { ...refused, refusals: [refusal("already-running", cluster, running)] };
+  if (!first) return { ...refused, refusals: [refusal("none-replaced", cluster)] };
   const hosts = members.filter((member) => member !== first && isStarted(member));
   const backups = replaced.filter((member) => member !== first);
+  const isServedMeanwhile = hosts.length > 0;
   const steps = [
-    `${isStarted(first) ? `Drain ${first.node} for up to 3 s, start` : "Start"} keepalived on ${first.node}, and wait until it has the virtual IPs.`,
-    ...(hosts.length > 0 ? [`Stop ${names(hosts)}.`] : []),
-    ...(backups.length > 0 ? [`Start keepalived on ${names(backups)}.`] : []),
-    `Let keepalived start at boot again on ${names(replaced)}, if it did before.`,
+    step("start-master", first.node, isStarted(first)),
+    ...(isServedMeanwhile ? [step("stop-hosts", hosts)] : []),
+    ...(backups.length > 0 ? [step("start-backups", backups)] : []),
+    step("enable-keepalived", replaced),
   ];
   const lost = vips
     .map(({ address }) => address)
     .filter((vip) => !replaced.some(({ use }) => use?.vips.includes(vip)));
+  const isCostly = policy.rules.some(isCostlyToMove);
   const warnings = [
-    "Open connections to the cluster are closed.",
-    ...(hosts.length > 0 && policy.rules.some(isCostlyToMove)
-      ? [
-          `Another host serves, and runs any hooks, until keepalived on ${first.node} is master. If that does harm, first stop ${names(hosts)}.`,
-        ]
-      : []),
-    ...(isStarted(first) && hosts.length === 0
-      ? [
-          "Clients wait until keepalived becomes master, which takes about three of its advertisement intervals.",
-        ]
-      : []),
-    ...(lost.length > 0 ? [`Clients lose ${formatList(lost)}, which no keepalived is configured for.`] : []),
+    warning("connections-close"),
+    ...(isServedMeanwhile && isCostly ? [warning("other-host-serves", first.node, hosts)] : []),
+    ...(!isServedMeanwhile && isStarted(first) ? [warning("wait-for-master")] : []),
+    ...(lost.length > 0 ? [warning("addresses-lost", lost)] : []),
   ];
-  return { first, steps, warnings, refusals: [], isServedMeanwhile: hosts.length > 0 };
-}
-
-function noWayBack(cluster: string, running: readonly Member[]): RefusalText {
-  const stop = `bulkhead wlbs stop ${cluster} --yes`;
-  return running.length > 0
-    ? {
-        message: `keepalived is already running on ${names(running)}`,
-        reason: "There is nothing to switch back.",
-        cure: `If hosts of ${cluster} are still started, and keepalived serves the clients, run ${stop}.`,
-      }
-    : {
-        message: `No keepalived was stopped by a switch to ${cluster}`,
-        reason: "Bulkhead starts only a keepalived that it has stopped.",
-        cure: `If you stopped it yourself and want it back, run ${stop}, and start keepalived right afterward.`,
-      };
+  return { first, steps, warnings, refusals: [], isServedMeanwhile };
 }
