@@ -1,5 +1,5 @@
 /** Derives the zod schema that validates a fleet file from core's fields. */
-import { type Field, type Shape, writtenDefault } from "@bulkhead/core/fleet";
+import { type Field, fieldErrors, type Shape, writtenDefault } from "@bulkhead/core/fleet";
 import * as z from "zod";
 import { absolutePath, cidr, hostName, names, networkInterface, parameters } from "./schema-parts.ts";
 
@@ -24,7 +24,7 @@ function valueSchema(shape: Shape): z.ZodType {
   const schema = shape.check
     ? typeSchema(shape).superRefine((written, context) => {
         // A copy, because zod prepends to the path, which two errors may share.
-        for (const { message, cure, about, path = [] } of shape.check?.(written) ?? [])
+        for (const { message, cure, about, path = [] } of fieldErrors(shape, written))
           context.addIssue({ code: "custom", message, path: [...path], params: { cure, about } });
       })
     : typeSchema(shape);

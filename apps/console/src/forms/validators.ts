@@ -3,7 +3,7 @@
 import { isPlainMap, mapAt, omitUndefined, type Plain } from "@bulkhead/core/draft/plain-data";
 import {
   type Field,
-  type FieldError,
+  fieldErrors,
   inSentence,
   isSameName,
   type NameKind,
@@ -65,16 +65,17 @@ export function validateObject(shape: Shape, written: Plain | undefined): Valida
   const defaults = Object.fromEntries(
     fields.map((field) => [field.name, writtenDefault(field) ?? undefined]),
   );
-  return nested ?? firstError(shape.check?.({ ...defaults, ...mapAt(omitUndefined(written)) }));
+  return nested ?? firstError(shape, { ...defaults, ...mapAt(omitUndefined(written)) });
 }
 
-function firstError([error]: FieldError[] = []): ValidationResult {
+function firstError(shape: Shape, written: unknown): ValidationResult {
+  const [error] = fieldErrors(shape, written);
   return error ? `${sentence(error.message)} ${error.cure ?? ""}`.trim() : true;
 }
 
 function validateValue(shape: Shape, value: string): ValidationResult {
   const result = validateType(shape, value);
-  return result === true ? firstError(shape.check?.(parseFieldText(shape, value))) : result;
+  return result === true ? firstError(shape, parseFieldText(shape, value)) : result;
 }
 
 function validateType(shape: Shape, value: string): ValidationResult {

@@ -8,6 +8,7 @@ import {
   fieldProblem,
   fieldsOf,
 } from "@bulkhead/core/contacts";
+import { render } from "@bulkhead/core/fleet";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { Field, inputStyles, SelectField, TextField } from "@bulkhead/ui/field.tsx";
 import { useMutation } from "@tanstack/react-query";
@@ -51,7 +52,7 @@ function ContactForm({ before, onClose }: { before: Contact | null; onClose: () 
       const value = settings[field.name]?.trim() || undefined;
       const isKept = value === undefined && before?.secrets.includes(field.name);
       const problem = isKept ? null : fieldProblem(field, value);
-      return problem ? [[field.name, problem.cure]] : [];
+      return problem ? [[field.name, render(problem).cure]] : [];
     }),
   );
   const submit = (event: FormEvent) => {

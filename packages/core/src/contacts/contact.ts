@@ -1,10 +1,13 @@
 /** A contact point is a destination for notifications. This file validates and masks its settings. */
 import {
+  createRefusal,
+  defineMessages,
   isLoopbackHost,
+  type Message,
   maskUrl,
   type Refusal,
   readServerAddress,
-  type ServerAddress,
+  render,
   valueText,
 } from "../fleet/index.ts";
 import type { IncidentProblem } from "../incidents/index.ts";
@@ -34,74 +37,72 @@ export function withStoredSecrets(contact: Contact, before: Contact | null): Con
     fields.every(({ isServer, isSecret, name }) => {
       return !isServer || isSecret || before.settings[name] === settings[name];
     });
-  const kept = fields.filter(({ isSecret }) => isSecret && isSameServer);
-  return {
-    ...contact,
-    settings: {
-      ...Object.fromEntries(
-        kept.flatMap(({ name }) => {
-          const value = before?.settings[name];
-          return value === undefined ? [] : [[name, value]];
-        }),
-      ),
-      ...settings,
-    },
-  };
+  const kept = fields.flatMap(({ name, isSecret }) => {
+    const value = isSecret && isSameServer ? before?.settings[name] : undefined;
+    return value === undefined ? [] : [[name, value] as const];
+  });
+  return { ...contact, settings: { ...Object.fromEntries(kept), ...settings } };
 }
+
+type SettingError = Message<Pick<Refusal, "message" | "cure">>;
+
+const say = defineMessages({
+  "unknown-setting": (kind: ContactKind, name: string) => ({
+    message: `${contactKinds[kind].title} has no setting "${name}"`,
+    cure: `Valid settings: ${fieldsOf(kind)
+      .map((field) => field.name)
+      .join(", ")}.`,
+  }),
+  missing: (field: ContactField) => ({ message: `"${field.title}" is required`, cure: fieldCure(field) }),
+  invalid: (field: ContactField, value: string) => ({
+    message: `Invalid value for "${field.title}"${field.isSecret ? "" : `: "${valueText(value)}"`}`,
+    cure: fieldCure(field),
+  }),
+  "invalid-url": (error: string) => ({ message: error, cure: "Use a URL such as https://HOST/PATH." }),
+  "unencrypted-mail": () => ({
+    message: "The password would be sent unencrypted",
+    cure: "Choose starttls or tls, or remove the user name.",
+  }),
+  "unencrypted-http": () => ({
+    message: "The password or token would be sent unencrypted",
+    cure: "Use an https:// URL.",
+  }),
+});
+
+const fieldCure = ({ pattern, choices, help }: ContactField): string =>
+  pattern?.says ?? (choices ? `Choose one of: ${choices.join(", ")}.` : help);
+
+const urlForm = "The URL must have the form https://HOST/PATH, without a user name or password";
 
 export function refuseContact(contact: Contact): Refusal[] {
-  const fields = fieldsOf(contact.kind);
-  const unknownNames = Object.keys(contact.settings).filter(
-    (name) => !fields.some((one) => one.name === name),
-  );
+  const { kind, settings } = contact;
+  const fields = fieldsOf(kind);
+  const unknownNames = Object.keys(settings).filter((name) => !fields.some((one) => one.name === name));
   const problems = [
-    ...unknownNames.map((name) => ({
-      message: `${contactKinds[contact.kind].title} has no setting "${name}"`,
-      cure: `Valid settings: ${fields.map(({ name: known }) => known).join(", ")}.`,
-    })),
-    ...fields.flatMap((field) => fieldProblem(field, contact.settings[field.name]) ?? []),
+    ...unknownNames.map((name) => say("unknown-setting", kind, name)),
+    ...fields.flatMap((field) => fieldProblem(field, settings[field.name]) ?? []),
   ];
+  const reason = `${contact.name} could not receive notifications with these settings.`;
   const all = problems.length > 0 ? problems : transportErrors(contact);
-  return all.map((problem) => ({
-    rule: "B-contact",
-    severity: "error",
-    objects: [],
-    reason: `${contact.name} could not receive notifications with these settings.`,
-    ...problem,
-  }));
+  return all.map((problem) => createRefusal("B-contact", [], { reason, ...render(problem) }));
 }
-
-type SettingError = Pick<Refusal, "message" | "cure">;
 
 /** Returns null if the value is valid for the field. */
 export function fieldProblem(field: ContactField, value: string | undefined): SettingError | null {
-  const { title, help, pattern, choices, isRequired, isSecret } = field;
-  const cure = pattern?.says ?? (choices ? `Choose one of: ${choices.join(", ")}.` : help);
-  if (value === undefined) return isRequired ? { message: `"${title}" is required`, cure } : null;
+  const { pattern, choices, isRequired } = field;
+  if (value === undefined) return isRequired ? say("missing", field) : null;
   const isValid = choices ? choices.includes(value) : !pattern || new RegExp(pattern.source).test(value);
-  if (isValid) return null;
-  return { message: `Invalid value for "${title}"${isSecret ? "" : `: "${valueText(value)}"`}`, cure };
+  return isValid ? null : say("invalid", field, value);
 }
 
 /** Rejects an invalid URL, and settings that would send credentials unencrypted. */
 function transportErrors({ kind, settings }: Contact): SettingError[] {
-  if (kind === "mail") {
-    const isUnencrypted = settings["encryption"] === "none" && settings["user"] !== undefined;
-    const message = "The password would be sent unencrypted";
-    return isUnencrypted ? [{ message, cure: "Choose starttls or tls, or remove the user name." }] : [];
-  }
-  const address = webAddress(settings["to"] ?? "");
-  if (typeof address === "string")
-    return [{ message: address, cure: "Use a URL such as https://HOST/PATH." }];
-  const hasCredentials = settings["bearer"] !== undefined || settings["user"] !== undefined;
-  const isUnencrypted = address.protocol === "http" && !isLoopbackHost(address) && hasCredentials;
-  const message = "The password or token would be sent unencrypted";
-  return isUnencrypted ? [{ message, cure: "Use an https:// URL." }] : [];
-}
-
-function webAddress(url: string): ServerAddress | string {
-  const form = "The URL must have the form https://HOST/PATH, without a user name or password";
-  return readServerAddress(url, { ports: { https: 443, http: 80 }, form });
+  const { encryption, user, bearer, to = "" } = settings;
+  if (kind === "mail") return encryption === "none" && user !== undefined ? [say("unencrypted-mail")] : [];
+  const address = readServerAddress(to, { ports: { https: 443, http: 80 }, form: urlForm });
+  if (typeof address === "string") return [say("invalid-url", address)];
+  const isUnencrypted = address.protocol === "http" && !isLoopbackHost(address);
+  return isUnencrypted && (bearer ?? user) !== undefined ? [say("unencrypted-http")] : [];
 }
 
 /** Returns the settings that are safe to show, and only the names of the secret ones. */

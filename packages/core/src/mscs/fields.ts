@@ -321,8 +321,5 @@ export const pairShape = {
   kind: "object",
   plural: "pairs",
   fields: pairFields,
-  check: (pair: WrittenPair & WrittenTiming): FieldError[] => [
-    ...checkAdoptedOnly(pair),
-    ...checkTiming(pair),
-  ],
+  check: (pair: WrittenPair & WrittenTiming) => [...checkAdoptedOnly(pair), ...checkTiming(pair)],
 } as const satisfies Shape;

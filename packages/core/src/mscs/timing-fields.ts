@@ -1,5 +1,5 @@
 /** The timing presets of a pair. A preset is only a way to write `tokenMs`, so intents, policies and agents never see its name. */
-import { type Field, type FieldError, optional } from "../fleet/index.ts";
+import { defineMessages, type Field, type FieldError, type Message, optional } from "../fleet/index.ts";
 
 /** The minimum token timeout, which is also the default. */
 export const tokenMsMin = 1000;
@@ -33,25 +33,26 @@ export interface WrittenTiming {
   tokenMs?: number;
 }
 
+const say = defineMessages({
+  "pair-adopted": () => ({
+    path: ["timing"],
+    about: ["adopted"],
+    message: "timing has no effect on an adopted pair, which keeps its own corosync.conf",
+    cure: "Remove it, and set totem.token in that file.",
+  }),
+  "token-differs": (timing: TimingPreset, tokenMs: number) => ({
+    path: ["tokenMs"],
+    about: ["preset", timing],
+    message: `tokenMs is ${tokenMs}, but timing: ${timing} means ${timingPresets[timing]}`,
+    cure: "Remove one of them.",
+  }),
+});
+
 /** Refuses settings that would have no effect. */
-export function checkTiming({ engine, timing, tokenMs = tokenMsMin }: WrittenTiming): FieldError[] {
+export function checkTiming({ engine, timing, tokenMs = tokenMsMin }: WrittenTiming): Message<FieldError>[] {
   if (timing === undefined) return [];
-  if (engine === "adopted")
-    return [
-      {
-        path: ["timing"],
-        about: ["adopted"],
-        message: "timing has no effect on an adopted pair, which keeps its own corosync.conf",
-        cure: "Remove it, and set totem.token in that file.",
-      },
-    ];
-  if (tokenMs === tokenMsMin || tokenMs === timingPresets[timing]) return [];
-  return [
-    {
-      path: ["tokenMs"],
-      about: ["preset", timing],
-      message: `tokenMs is ${tokenMs}, but timing: ${timing} means ${timingPresets[timing]}`,
-      cure: "Remove one of them.",
-    },
-  ];
+  if (engine === "adopted") return [say("pair-adopted")];
+  return tokenMs === tokenMsMin || tokenMs === timingPresets[timing]
+    ? []
+    : [say("token-differs", timing, tokenMs)];
 }

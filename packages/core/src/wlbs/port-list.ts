@@ -1,5 +1,5 @@
 /** Parses and formats the ports of a port rule: `80`, `8080-8090`, `[21, 20000-20999]`, `80, 443`. */
-import type { FieldError } from "../fleet/index.ts";
+import { defineMessages, type FieldError, type Message } from "../fleet/index.ts";
 import {
   commonPorts,
   type PortRange,
@@ -22,32 +22,42 @@ export function writePorts(ports: RulePorts): WrittenPorts {
 
 const examples = "Write a port from 0 to 65535, a range such as 8080-8090, or a list such as [80, 443].";
 
+const say = defineMessages({
+  "too-many": (count: number) => ({
+    message: `ports lists ${count} ports and ranges; the limit is ${portRangesMax}`,
+    cure: "Combine adjacent ports into ranges, or use two rules.",
+  }),
+  malformed: (entry: string) => ({
+    message: `${entry.slice(0, 40)} is not a port or port range`,
+    cure: examples,
+  }),
+  "leading-zero": (entry: string) => ({
+    message: `${entry} is not a port`,
+    cure: "Write ports without thousands separators or leading zeros.",
+  }),
+  twice: (range: PortRange) => ({
+    message: `ports lists ${portText(range)} twice`,
+    cure: "List each port once.",
+  }),
+  empty: () => ({ message: "ports is empty", cure: examples }),
+});
+
 /** Returns the ports in the order written, or an error. */
-export function readPorts(value: WrittenPorts): RulePorts | FieldError {
+export function readPorts(value: WrittenPorts): RulePorts | Message<FieldError> {
   const entries = [value].flat().flatMap(splitEntry);
-  if (entries.length > portRangesMax) {
-    return {
-      message: `ports lists ${entries.length} ports and ranges; the limit is ${portRangesMax}`,
-      cure: "Combine adjacent ports into ranges, or use two rules.",
-    };
-  }
+  if (entries.length > portRangesMax) return say("too-many", entries.length);
   const ranges: PortRange[] = [];
   for (const entry of entries) {
     const range = readRange(entry);
-    if (range === null)
-      return { message: `${entry.slice(0, 40)} is not a port or port range`, cure: examples };
+    if (range === null) return say("malformed", entry);
     // "20,000" must not become the ports 20 and 0.
-    if (entries.length > 1 && /^0\d/.test(entry))
-      return {
-        message: `${entry} is not a port`,
-        cure: "Write ports without thousands separators or leading zeros.",
-      };
+    if (entries.length > 1 && /^0\d/.test(entry)) return say("leading-zero", entry);
     const [twice] = ranges.flatMap((earlier) => commonPorts(earlier, range));
-    if (twice) return { message: `ports lists ${portText(twice)} twice`, cure: "List each port once." };
+    if (twice) return say("twice", twice);
     ranges.push(range);
   }
   const [first, ...morePorts] = ranges;
-  return first ? portsOf({ ...first, morePorts }) : { message: "ports is empty", cure: examples };
+  return first ? portsOf({ ...first, morePorts }) : say("empty");
 }
 
 function splitEntry(entry: Entry): string[] {

@@ -2,10 +2,12 @@
 import {
   type Cidr,
   canonicalAddress,
+  defineMessages,
   type Field,
   type FieldError,
   isIpv4,
   isServerUnit,
+  type Message,
   networkOf,
   optional,
   parseCidr,
@@ -190,9 +192,37 @@ function checkUnit(text: string): FieldError[] {
   return [{ message: `${JSON.stringify(text)} is not the systemd unit of a server`, cure }];
 }
 
-function checkPorts(written: WrittenPorts): FieldError[] {
+type Path = (string | number)[];
+
+const say = defineMessages({
+  "not-an-address": () => ({ message: "write a network or an address, for example 192.0.2.0/24" }),
+  "host-bits-set": (text: string, source: Cidr) => ({
+    message: `${text} is not a network address`,
+    cure: `Write ${cidrText(networkOf(source))} for the whole network, or ${source.address} for one client.`,
+  }),
+  "probe-and-probes": () => ({
+    path: ["probe"],
+    about: ["both"],
+    message: "a rule cannot have both probe and probes",
+    cure: "Move the probe into the list under probes.",
+  }),
+  "probes-port-0": (path: Path) => ({
+    path,
+    about: ["port-0"],
+    message: "the rule starts at port 0, which cannot be probed",
+    cure: "Set the probe's port, for example tcp: { port: 80 }.",
+  }),
+  "probes-udp": (path: Path) => ({
+    path,
+    about: ["udp"],
+    message: "the rule covers only UDP, so a TCP or HTTP probe cannot use its port",
+    cure: "Set a TCP port for the probe, or use a script, unit or process probe.",
+  }),
+});
+
+function checkPorts(written: WrittenPorts): Message<FieldError>[] {
   const ports = readPorts(written);
-  return "message" in ports ? [ports] : [];
+  return "code" in ports ? [ports] : [];
 }
 
 /** A single address is treated as a /32 or /128 network. */
@@ -205,13 +235,10 @@ function cidrText({ address, prefixLength }: Cidr): string {
   return `${address}/${prefixLength}`;
 }
 
-function checkSource(text: string): FieldError[] {
+function checkSource(text: string): Message<FieldError>[] {
   const source = sourceOf(text);
-  if (source === null) return [{ message: "write a network or an address, for example 192.0.2.0/24" }];
-  const network = networkOf(source);
-  if (network.address === source.address) return [];
-  const cure = `Write ${cidrText(network)} for the whole network, or ${source.address} for one client.`;
-  return [{ message: `${text} is not a network address`, cure }];
+  if (source === null) return [say("not-an-address")];
+  return networkOf(source).address === source.address ? [] : [say("host-bits-set", text, source)];
 }
 
 type WrittenProbe = Partial<Record<"tcp" | "http" | "https", { port?: number }>>;
@@ -223,39 +250,19 @@ interface WrittenRule {
   probes?: WrittenProbe[];
 }
 
-function checkProbes(rule: WrittenRule): FieldError[] {
+function checkProbes(rule: WrittenRule): Message<FieldError>[] {
   const { probe, probes } = rule;
-  if (probe && probes) {
-    const cure = "Move the probe into the list under probes.";
-    return [{ path: ["probe"], about: ["both"], message: "a rule cannot have both probe and probes", cure }];
-  }
-  if (probe) return checkProbePort(rule, probe, ["probe"]);
+  if (probe) return probes ? [say("probe-and-probes")] : checkProbePort(rule, probe, ["probe"]);
   return (probes ?? []).flatMap((each, index) => checkProbePort(rule, each, ["probes", index]));
 }
 
 /** A probe without a port uses the rule's first port, which must be a usable TCP port. */
-function checkProbePort(
-  { ports, protocol }: WrittenRule,
-  probe: WrittenProbe,
-  path: (string | number)[],
-): FieldError[] {
+function checkProbePort(rule: WrittenRule, probe: WrittenProbe, path: Path): Message<FieldError>[] {
   const request = probe.tcp ?? probe.http ?? probe.https;
   if (request === undefined || request.port !== undefined) return [];
-  const read = readPorts(ports);
-  const errors: FieldError[] = [];
-  if ("startPort" in read && read.startPort === 0)
-    errors.push({
-      path,
-      about: ["port-0"],
-      message: "the rule starts at port 0, which cannot be probed",
-      cure: "Set the probe's port, for example tcp: { port: 80 }.",
-    });
-  if (protocol === "udp")
-    errors.push({
-      path,
-      about: ["udp"],
-      message: "the rule covers only UDP, so a TCP or HTTP probe cannot use its port",
-      cure: "Set a TCP port for the probe, or use a script, unit or process probe.",
-    });
-  return errors;
+  const ports = readPorts(rule.ports);
+  return [
+    ...("startPort" in ports && ports.startPort === 0 ? [say("probes-port-0", path)] : []),
+    ...(rule.protocol === "udp" ? [say("probes-udp", path)] : []),
+  ];
 }

@@ -8,6 +8,7 @@
  * Unless a field `isCompiled`, its `title`, `unit`, `text` and `empty` appear in plan changes, and so in the plan hash.
  */
 import type { NameKind } from "../names.ts";
+import { type Message, render } from "../text/message.ts";
 
 export type FieldKind =
   | "text"
@@ -80,8 +81,8 @@ export interface Shape {
   error?: string;
   /** The error message for a value below `range` or `length`. */
   belowMin?: string;
-  /** Checks the written value, once it has the right type. */
-  check?(written: unknown): FieldError[];
+  /** Checks the written value, once it has the right type. A check that has only one sentence states it in place. */
+  check?(written: unknown): (Message<FieldError> | FieldError)[];
   codec?: Codec;
   /** The shape on the wire, where a codec or wider limits make it differ. */
   stored?: Shape;
@@ -117,6 +118,10 @@ export interface Field extends Shape {
   text?(value: unknown): string;
   /** The text that is shown for null or an empty value. */
   empty?: string;
+}
+
+export function fieldErrors({ check }: Shape, written: unknown): FieldError[] {
+  return (check?.(written) ?? []).map((error) => ("code" in error ? render(error) : error));
 }
 
 /** The strings that these kinds accept. Linux limits interface names to 15 characters (IFNAMSIZ). */

@@ -2,6 +2,7 @@
  * Decodes the bytes of a fleet file, using its byte order mark or else UTF-8. The CLI and the console read files through this
  * module. Text that arrives already decoded, through the API or pasted, is checked only with `findTextError`.
  */
+import { defineMessages, type Message, render } from "./message.ts";
 
 /** In characters. This is enough for 1,000 clusters. */
 export const fleetFileMax = 1_000_000;
@@ -34,27 +35,69 @@ const byteOrderMarks: [encoding: string, mark: number[]][] = [
   ["utf-8", [0xef, 0xbb, 0xbf]],
 ];
 
+type Position = readonly [line: number, column: number];
+const fileStart: Position = [1, 1];
+
+const say = defineMessages({
+  "too-large": () => ({
+    line: 1,
+    column: 1,
+    message: "the file is larger than 1 MB",
+    cure: "Remove anything that the fleet file does not need, such as long comments.",
+  }),
+  "utf-32": () => notUtf8(fileStart, "the file is UTF-32"),
+  "invalid-utf-16": () =>
+    notUtf8(fileStart, "the file has a UTF-16 byte order mark, but is not valid UTF-16"),
+  "invalid-utf-8": () => notUtf8(fileStart, "the file is not UTF-8"),
+  "invalid-byte": (at: Position, byte: number) => {
+    const code = byte.toString(16).toUpperCase();
+    const character = new TextDecoder("windows-1252").decode(Uint8Array.of(byte));
+    const meaning = /\p{C}/u.test(character) ? "" : `, which is ${character} in windows-1252`;
+    return notUtf8(at, `this line is not UTF-8: it contains the byte ${code}${meaning}`);
+  },
+  "lost-character": (at: Position) => notUtf8(at, "a character was lost here because the file is not UTF-8"),
+  nul: (at: Position) =>
+    notUtf8(
+      at,
+      "the file contains NUL characters, so it is either binary or UTF-16 without a byte order mark",
+    ),
+});
+
+function notUtf8([line, column]: Position, message: string): TextError {
+  const cure = "Save the file as UTF-8. Most editors let you choose the encoding under Save As.";
+  return { line, column, message, cure };
+}
+
 export function readFleetFile(bytes: Uint8Array): FileText {
-  if (bytes.length > fleetFileBytesMax) return { text: null, fault: tooLarge };
-  const [encoding, mark] = byteOrderMarks.find(([, begin]) =>
-    begin.every((byte, at) => bytes[at] === byte),
-  ) ?? ["utf-8", []];
-  if (encoding === "utf-32") return { text: null, fault: notUtf8([1, 1], "the file is UTF-32") };
-  const whole = decodeStrict(encoding, bytes.subarray(mark.length));
-  const text = whole ?? (encoding === "utf-8" ? decodeLossy(bytes) : "\ufffd");
-  const fault = findTextError(text);
-  if (fault === null) return { text, fault };
-  return { text: null, fault: whole === null ? encodingError(encoding, bytes) : fault };
+  const text = decodeFleetFile(bytes);
+  return typeof text === "string" ? { text, fault: null } : { text: null, fault: render(text) };
 }
 
 /** Finds content that no fleet file can have. Replacement characters reveal text that was decoded incorrectly earlier. */
 export function findTextError(text: string): TextError | null {
-  if (text.length > fleetFileMax) return tooLarge;
+  const fault = checkText(text);
+  return fault && render(fault);
+}
+
+function decodeFleetFile(bytes: Uint8Array): string | Message<TextError> {
+  if (bytes.length > fleetFileBytesMax) return say("too-large");
+  const [encoding, mark] = byteOrderMarks.find(([, begin]) =>
+    begin.every((byte, at) => bytes[at] === byte),
+  ) ?? ["utf-8", []];
+  if (encoding === "utf-32") return say("utf-32");
+  const whole = decodeStrict(encoding, bytes.subarray(mark.length));
+  if (whole !== null) return checkText(whole) ?? whole;
+  if (encoding !== "utf-8") return say("invalid-utf-16");
+  const text = decodeLossy(bytes);
+  return checkText(text) ? firstInvalidByte(bytes) : text;
+}
+
+function checkText(text: string): Message<TextError> | null {
+  if (text.length > fleetFileMax) return say("too-large");
   const found = /\0|\p{Surrogate}/u.exec(text) ?? lostCharacter(text);
   if (found === null) return null;
   const lines = text.slice(0, found.index).split("\n");
-  const message = found[0] === "\0" ? nulMessage : "a character was lost here because the file is not UTF-8";
-  return notUtf8([lines.length, (lines.at(-1) ?? "").length + 1], message);
+  return say(found[0] === "\0" ? "nul" : "lost-character", [lines.length, (lines.at(-1) ?? "").length + 1]);
 }
 
 /** Ignores comments, where a lost character is harmless. */
@@ -65,25 +108,6 @@ function lostCharacter(text: string): RegExpExecArray | null {
 
 /** Matches a YAML comment: from a # that starts a word, outside quotes, to the end of the line. */
 const comments = /^((?:[^"'#\n]|"[^"\n]*"|'[^'\n]*'|(?<=\S)#)*)(?<!\S)#.*$/gm;
-
-const nulMessage =
-  "the file contains NUL characters, so it is either binary or UTF-16 without a byte order mark";
-
-const tooLarge: TextError = {
-  line: 1,
-  column: 1,
-  message: "the file is larger than 1 MB",
-  cure: "Remove anything that the fleet file does not need, such as long comments.",
-};
-
-function notUtf8([line, column]: readonly [number, number], message: string): TextError {
-  return {
-    line,
-    column,
-    message,
-    cure: "Save the file as UTF-8. Most editors let you choose the encoding under Save As.",
-  };
-}
 
 /** Returns null if the bytes are not valid in that encoding. */
 function decodeStrict(encoding: string, bytes: Uint8Array): string | null {
@@ -99,31 +123,20 @@ function decodeLossy(bytes: Uint8Array): string {
   return new TextDecoder("utf-8").decode(bytes);
 }
 
-/** Reports the first line with an invalid byte outside comments, and what that byte means in Windows-1252. */
-function encodingError(encoding: string, bytes: Uint8Array): TextError {
-  if (encoding !== "utf-8")
-    return notUtf8([1, 1], "the file has a UTF-16 byte order mark, but is not valid UTF-16");
-  if (bytes.includes(0)) return notUtf8([1, 1], nulMessage);
+/** Ignores comments. */
+function firstInvalidByte(bytes: Uint8Array): Message<TextError> {
+  if (bytes.includes(0)) return say("nul", fileStart);
   let [line, start] = [1, 0];
   for (;;) {
     const feed = bytes.indexOf(0x0a, start);
     const row = bytes.subarray(start, feed < 0 ? bytes.length : feed);
-    if (lostCharacter(decodeLossy(row)) !== null) return lineError(line, row);
-    if (feed < 0) return notUtf8([1, 1], "the file is not UTF-8");
+    const text = decodeLossy(row);
+    const [readable = ""] = text.split("\ufffd");
+    if (lostCharacter(text))
+      return say("invalid-byte", [line, readable.length + 1], row[utf8Length(readable)] ?? 0);
+    if (feed < 0) return say("invalid-utf-8");
     [line, start] = [line + 1, feed + 1];
   }
-}
-
-function lineError(line: number, row: Uint8Array): TextError {
-  const readable = decodeLossy(row).split("\ufffd")[0] ?? "";
-  const byte = row[utf8Length(readable)] ?? 0;
-  const code = byte.toString(16).toUpperCase();
-  const character = new TextDecoder("windows-1252").decode(Uint8Array.of(byte));
-  const meaning = /\p{C}/u.test(character) ? "" : `, which is ${character} in windows-1252`;
-  return notUtf8(
-    [line, readable.length + 1],
-    `this line is not UTF-8: it contains the byte ${code}${meaning}`,
-  );
 }
 
 function utf8Length(text: string): number {

@@ -1,5 +1,5 @@
 /** Where Bulkhead reads the time and result of a group's last backup. */
-import { type Field, type FieldError, type IntentOf, optional } from "../../fleet/index.ts";
+import { defineMessages, type Field, type IntentOf, optional } from "../../fleet/index.ts";
 import { checkCommand, commandFields, userField, type WrittenCommand } from "../../probes/program-fields.ts";
 
 /** A weekly backup, and a day to spare. */
@@ -38,16 +38,14 @@ const backupFields = [
   },
 ] as const satisfies readonly Field[];
 
-function checkSource({
-  stanza,
-  command,
-  ...rest
-}: Partial<WrittenCommand> & { stanza?: string }): FieldError[] {
-  if (!command)
-    return rest.args ? [{ message: "args has no effect without a command", cure: "Add the command." }] : [];
-  return stanza
-    ? [{ message: "a backup has only one source", cure: "Keep either stanza or command." }]
-    : checkCommand({ command, ...rest });
+const say = defineMessages({
+  "no-command": () => ({ message: "args has no effect without a command", cure: "Add the command." }),
+  "two-sources": () => ({ message: "a backup has only one source", cure: "Keep either stanza or command." }),
+});
+
+function checkSource({ stanza, command, ...rest }: Partial<WrittenCommand> & { stanza?: string }) {
+  if (!command) return rest.args ? [say("no-command")] : [];
+  return stanza ? [say("two-sources")] : checkCommand({ command, ...rest });
 }
 
 export const backupField = {

@@ -1,5 +1,12 @@
 /** The schema of a pair's fencing: fence devices in the order in which they are tried, and the watchdog. */
-import { type Field, type FieldError, optional, required } from "../../fleet/index.ts";
+import {
+  defineMessages,
+  type Field,
+  type FieldError,
+  type Message,
+  optional,
+  required,
+} from "../../fleet/index.ts";
 
 export const fenceDeviceFields = [
   {
@@ -79,26 +86,27 @@ export const fencingFields = [
   },
 ] as const satisfies readonly Field[];
 
+const say = defineMessages({
+  "unused-device": () => ({
+    message: "watchdogDevice has no effect without watchdog: true",
+    cure: "Set watchdog: true, or remove it.",
+    path: ["watchdogDevice"],
+    about: ["no-watchdog"],
+  }),
+  "no-agent": (hasWatchdog: boolean) => ({
+    message: "agent is missing",
+    cure: hasWatchdog
+      ? "Name the first fence device, for example agent: fence_ipmilan."
+      : "Add a fence agent, for example agent: fence_ipmilan, or set watchdog: true.",
+  }),
+});
+
 /** Refuses settings that would have no effect. */
-export function checkFencingFields(written: Record<string, unknown>): FieldError[] {
+export function checkFencingFields(written: Record<string, unknown>): Message<FieldError>[] {
   const hasWatchdog = written["watchdog"] === true;
   const isSet = (name: string) => Object.keys(written[name] ?? {}).length > 0;
   if (!hasWatchdog && (written["watchdogDevice"] ?? defaultWatchdogDevice) !== defaultWatchdogDevice)
-    return [
-      {
-        message: "watchdogDevice has no effect without watchdog: true",
-        cure: "Set watchdog: true, or remove it.",
-        path: ["watchdogDevice"],
-        about: ["no-watchdog"],
-      },
-    ];
+    return [say("unused-device")];
   if (isSet("agent") || (hasWatchdog && !["parameters", "nodes", "fallbacks"].some(isSet))) return [];
-  return [
-    {
-      message: "agent is missing",
-      cure: hasWatchdog
-        ? "Name the first fence device, for example agent: fence_ipmilan."
-        : "Add a fence agent, for example agent: fence_ipmilan, or set watchdog: true.",
-    },
-  ];
+  return [say("no-agent", hasWatchdog)];
 }
