@@ -34,9 +34,9 @@ export function withStoredSecrets(contact: Contact, before: Contact | null): Con
   const fields = fieldsOf(contact.kind);
   const isSameServer =
     before?.kind === contact.kind &&
-    fields.every(({ isServer, isSecret, name }) => {
-      return !isServer || isSecret || before.settings[name] === settings[name];
-    });
+    fields.every(
+      ({ isServer, isSecret, name }) => !isServer || isSecret || before.settings[name] === settings[name],
+    );
   const kept = fields.flatMap(({ name, isSecret }) => {
     const value = isSecret && isSameServer ? before?.settings[name] : undefined;
     return value === undefined ? [] : [[name, value] as const];

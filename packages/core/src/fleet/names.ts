@@ -23,6 +23,11 @@ interface NameRule {
 }
 
 const label = "[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?";
+const word = {
+  lengthMax: 63,
+  allowed: "letters, digits, hyphens and underscores",
+  invalidCharacter: /[^A-Za-z0-9_-]/,
+};
 
 /** `pattern` is a regular expression without flags, so that it also works in JSON Schema. */
 export const nameRules: Readonly<Record<NameKind, NameRule>> = {
@@ -35,20 +40,8 @@ export const nameRules: Readonly<Record<NameKind, NameRule>> = {
     invalidCharacter: /[^A-Za-z0-9.-]/,
     example: "web-1",
   },
-  cluster: {
-    pattern: "^[A-Za-z0-9]([A-Za-z0-9_-]{0,61}[A-Za-z0-9])?$",
-    lengthMax: 63,
-    allowed: "letters, digits, hyphens and underscores",
-    invalidCharacter: /[^A-Za-z0-9_-]/,
-    example: "web",
-  },
-  object: {
-    pattern: "^[A-Za-z]([A-Za-z0-9_-]{0,61}[A-Za-z0-9])?$",
-    lengthMax: 63,
-    allowed: "letters, digits, hyphens and underscores",
-    invalidCharacter: /[^A-Za-z0-9_-]/,
-    example: "sql",
-  },
+  cluster: { ...word, pattern: "^[A-Za-z0-9]([A-Za-z0-9_-]{0,61}[A-Za-z0-9])?$", example: "web" },
+  object: { ...word, pattern: "^[A-Za-z]([A-Za-z0-9_-]{0,61}[A-Za-z0-9])?$", example: "sql" },
   pacemakerId: {
     pattern: "^(?!__proto__$)[A-Za-z_][A-Za-z0-9_.-]*$",
     lengthMax: 128,

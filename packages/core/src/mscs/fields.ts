@@ -1,6 +1,7 @@
 /** The schema of a pair and its groups. */
 
 import {
+  defaultsTo,
   type Field,
   type FieldError,
   type IntentOf,
@@ -25,8 +26,7 @@ const failbackFields = [
     title: "Allow failback",
     help: "The group returns to its preferred owner when that node is back.",
     kind: "flag",
-    fallback: false,
-    isRequired: false,
+    ...defaultsTo(false),
     isAlwaysWritten: true,
   },
   {
@@ -58,8 +58,7 @@ const failoverFields = [
     stored: { kind: "number" },
     // The default in the MSCS console. The SDK's default is the number of nodes minus one, which is too low
     // for a pair.
-    fallback: 10,
-    isRequired: false,
+    ...defaultsTo(10),
     isAlwaysWritten: true,
   },
   {
@@ -70,13 +69,16 @@ const failoverFields = [
     range: [0, 1193],
     stored: { kind: "number", range: [0, 100_000], hasFractions: true },
     unit: "h",
-    fallback: 6,
-    isRequired: false,
+    ...defaultsTo(6),
     isAlwaysWritten: true,
   },
 ] as const satisfies readonly Field[];
 
-const groupLinks = "dependencies and placement between groups";
+const groupLinks = {
+  kind: "names",
+  ...optional,
+  later: "dependencies and placement between groups",
+} as const;
 
 export const groupFields = [
   {
@@ -93,8 +95,7 @@ export const groupFields = [
     help: "Groups with a higher priority come online first. noAutoStart: the group does not start automatically.",
     kind: "choice",
     choices: ["high", "medium", "low", "noAutoStart"],
-    fallback: "medium",
-    isRequired: false,
+    ...defaultsTo("medium"),
   },
   {
     name: "antiAffinity",
@@ -107,33 +108,25 @@ export const groupFields = [
     name: "dependsOn",
     title: "Depends on groups",
     help: "The group runs on the same node as these groups, or as their primary. It starts after them and stops before them.",
-    kind: "names",
-    ...optional,
-    later: groupLinks,
+    ...groupLinks,
   },
   {
     name: "startsAfter",
     title: "Starts after groups",
     help: "The group starts only while these groups are online, on either node. It keeps running when they move or stop.",
-    kind: "names",
-    ...optional,
-    later: groupLinks,
+    ...groupLinks,
   },
   {
     name: "runsWith",
     title: "Runs with groups",
     help: "The group runs only on the same node as these groups, and starts without waiting for them.",
-    kind: "names",
-    ...optional,
-    later: groupLinks,
+    ...groupLinks,
   },
   {
     name: "apartFrom",
     title: "Apart from groups",
     help: "The group never runs on the same node as these groups. With one node left, it goes offline.",
-    kind: "names",
-    ...optional,
-    later: groupLinks,
+    ...groupLinks,
   },
   {
     name: "gateways",
@@ -143,8 +136,7 @@ export const groupFields = [
     item: { kind: "text", length: [1, 253], check: checkGateway },
     length: [0, 8],
     values: "up to 8 IPv4 or IPv6 addresses",
-    fallback: [],
-    isRequired: false,
+    ...defaultsTo([]),
     later: "gateways of groups",
   },
   {
@@ -152,8 +144,7 @@ export const groupFields = [
     title: "Persistent state",
     help: "A group that was taken offline stays offline when the pair restarts. If disabled, it comes back online.",
     kind: "flag",
-    fallback: true,
-    isRequired: false,
+    ...defaultsTo(true),
   },
   {
     name: "failback",
@@ -162,8 +153,7 @@ export const groupFields = [
     kind: "object",
     fields: failbackFields,
     text: failbackText,
-    fallback: {},
-    isRequired: false,
+    ...defaultsTo({}),
     isAlwaysWritten: true,
   },
   {
@@ -174,8 +164,7 @@ export const groupFields = [
     fields: failoverFields,
     text: ({ threshold, periodHours }: IntentOf<typeof failoverFields>): string =>
       `${threshold} in ${periodHours} h`,
-    fallback: {},
-    isRequired: false,
+    ...defaultsTo({}),
     isAlwaysWritten: true,
   },
   backupField,
@@ -219,8 +208,7 @@ export const networkFields = [
     help: "internal: heartbeats only. client: no heartbeats. both: heartbeats and clients.",
     kind: "choice",
     choices: ["internal", "client", "both"],
-    fallback: "both",
-    isRequired: false,
+    ...defaultsTo("both"),
   },
 ] as const satisfies readonly Field[];
 
@@ -247,16 +235,14 @@ export const pairFields = [
     help: "made: Bulkhead sets up Corosync and Pacemaker. adopted: the pair was set up outside Bulkhead, which manages only its groups; membership, witness and fencing stay as they are.",
     kind: "choice",
     choices: ["made", "adopted"],
-    fallback: "made",
-    isRequired: false,
+    ...defaultsTo("made"),
   },
   {
     name: "keepSettings",
     title: "Keep existing settings",
     help: "For an adopted pair: Pacemaker settings that this file has no field for stay in effect, such as secret parameters and other operations. Without it they are removed, which can restart resources.",
     kind: "flag",
-    fallback: false,
-    isRequired: false,
+    ...defaultsTo(false),
     later: "adoption of whole clusters",
   },
   {
@@ -300,8 +286,7 @@ export const pairFields = [
     stored: { kind: "number", range: [tokenMsMin, 600_000] },
     belowMin: `a token timeout below ${tokenMsMin} ms makes healthy nodes fence each other under load`,
     unit: "ms",
-    fallback: tokenMsMin,
-    isRequired: false,
+    ...defaultsTo(tokenMsMin),
     isAlwaysWritten: true,
   },
   timingField,

@@ -1,9 +1,15 @@
 /** The schema of a resource. Type-specific fields are in `resources/`. */
-import { type Field, type IntentOf, optional, required, type Shape, valuesOf } from "../fleet/index.ts";
+import {
+  defaultsTo,
+  type Field,
+  type IntentOf,
+  optional,
+  required,
+  type Shape,
+  valuesOf,
+} from "../fleet/index.ts";
 import { portlessProbeFields, serverProbeFields } from "./probe-fields.ts";
 import { type ResourceType, resourceTypes, supportTypes } from "./resources/types.ts";
-
-const secondsPerDay = 86_400;
 
 /** The restart policy of a resource. The defaults match MSCS. */
 export const restartFields = [
@@ -13,8 +19,7 @@ export const restartFields = [
     help: "failover: restart it, and move the group if that does not help. restart: restart it, never move the group. none: leave it failed.",
     kind: "choice",
     choices: ["failover", "restart", "none"],
-    fallback: "failover",
-    isRequired: false,
+    ...defaultsTo("failover"),
   },
   {
     name: "threshold",
@@ -22,8 +27,7 @@ export const restartFields = [
     help: "Maximum number of restarts on one node within the period.",
     kind: "number",
     range: [0, 1000],
-    fallback: 3,
-    isRequired: false,
+    ...defaultsTo(3),
     isAlwaysWritten: true,
   },
   {
@@ -33,8 +37,7 @@ export const restartFields = [
     kind: "number",
     range: [1, 1_000_000],
     unit: "s",
-    fallback: 900,
-    isRequired: false,
+    ...defaultsTo(900),
     isAlwaysWritten: true,
   },
   {
@@ -44,8 +47,7 @@ export const restartFields = [
     kind: "number",
     range: [0, 600_000],
     unit: "ms",
-    fallback: 500,
-    isRequired: false,
+    ...defaultsTo(500),
   },
 ] as const satisfies readonly Field[];
 
@@ -66,6 +68,15 @@ function restartText({ action, threshold, periodS, delayMs }: Restart): string {
 
 const clones = "resources that run on both nodes";
 
+/** A time of up to a day that overrides the type's own. */
+const typeTiming = {
+  kind: "number",
+  range: [1, 86_400],
+  unit: "s",
+  empty: "the type's default",
+  ...optional,
+} as const;
+
 /** The fields common to all resource types. */
 export const resourceFields = [
   {
@@ -74,8 +85,7 @@ export const resourceFields = [
     help: "one: on the group's owner. both: on both nodes. replicated: on both nodes, as the primary on the owner and as a replica on the other.",
     kind: "choice",
     choices: ["one", "both", "replicated"],
-    fallback: "one",
-    isRequired: false,
+    ...defaultsTo("one"),
     later: clones,
   },
   {
@@ -98,31 +108,19 @@ export const resourceFields = [
     name: "pendingTimeoutS",
     title: "Pending timeout",
     help: "How long starting or stopping may take.",
-    kind: "number",
-    range: [1, secondsPerDay],
-    unit: "s",
-    empty: "the type's default",
-    ...optional,
+    ...typeTiming,
   },
   {
     name: "looksAliveS",
     title: "LooksAlive interval",
     help: "Time between quick health checks.",
-    kind: "number",
-    range: [1, secondsPerDay],
-    unit: "s",
-    empty: "the type's default",
-    ...optional,
+    ...typeTiming,
   },
   {
     name: "isAliveS",
     title: "IsAlive interval",
     help: "Time between thorough health checks, for types that have one.",
-    kind: "number",
-    range: [1, secondsPerDay],
-    unit: "s",
-    empty: "the type's default",
-    ...optional,
+    ...typeTiming,
   },
   ...serverProbeFields,
   {
@@ -133,8 +131,7 @@ export const resourceFields = [
     plural: "restarts",
     fields: restartFields,
     text: restartText,
-    fallback: {},
-    isRequired: false,
+    ...defaultsTo({}),
     // An export should always show when a group fails over.
     isAlwaysWritten: true,
   },
@@ -165,8 +162,7 @@ export const resourceFields = [
     help: "With 2, a replicated resource is promoted on both nodes, as a cluster file system needs.",
     kind: "number",
     range: [1, 2],
-    fallback: 1,
-    isRequired: false,
+    ...defaultsTo(1),
     later: clones,
   },
   {

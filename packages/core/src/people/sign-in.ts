@@ -1,6 +1,7 @@
 /** Decides who needs a second factor, and when a person must authenticate again. */
 
 import { getOwn } from "../fleet/records.ts";
+import { createRefusal } from "../fleet/refusals/create.ts";
 import type { Refusal } from "../fleet/refusals/refusal.ts";
 import type { RoleId } from "./roles.ts";
 
@@ -21,23 +22,17 @@ export const needsReauth = (provedAt: number | null, now: number): boolean =>
   provedAt === null || now - provedAt > reauthWindowMs;
 
 export const authStepRefusals: Record<PendingAuthStep, Refusal> = {
-  factor: {
-    rule: "B-second-factor",
-    severity: "error",
-    objects: [],
+  factor: createRefusal("B-second-factor", [], {
     message: "Your account has no second factor",
     reason: "An admin requires one for your role.",
     cure: "Open the console and add a passkey or an authenticator app.",
-  },
-  proof: {
-    rule: "B-ask-again",
-    severity: "error",
-    objects: [],
+  }),
+  proof: createRefusal("B-ask-again", [], {
     message: "Confirm your identity",
     reason:
       "This action stops a service or changes access, and you have not confirmed your identity in the last five minutes.",
     cure: "Try again in the console or in an interactive terminal, and confirm when prompted. For scripts, use an API token.",
-  },
+  }),
 };
 
 /** The client ID that the CLI uses when it signs in through a browser. */

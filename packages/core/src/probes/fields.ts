@@ -1,6 +1,7 @@
 /** The schema of health probes, and the codec between their written form and the policy's. */
 import {
   checkServerName,
+  defaultsTo,
   type Field,
   type FieldError,
   httpExpectationOf,
@@ -11,18 +12,10 @@ import {
   required,
   type Shape,
   serverNameOf,
-  type TlsNames,
   tlsFields,
   valuesOf,
 } from "../fleet/index.ts";
-import {
-  checkCommand,
-  commandFields,
-  commandLine,
-  groupField,
-  userField,
-  type WrittenCommand,
-} from "./program-fields.ts";
+import { checkCommand, commandFields, commandLine, groupField, userField } from "./program-fields.ts";
 import type { Probe } from "./schema.ts";
 import { probeText } from "./text.ts";
 
@@ -35,8 +28,7 @@ export const probeFields = [
     kind: "number",
     range: [100, 60_000],
     unit: "ms",
-    fallback: 1000,
-    isRequired: false,
+    ...defaultsTo(1000),
   },
   {
     name: "rise",
@@ -44,8 +36,7 @@ export const probeFields = [
     help: "The number of consecutive successes after which the service is considered healthy.",
     kind: "number",
     range: [1, 10],
-    fallback: 2,
-    isRequired: false,
+    ...defaultsTo(2),
   },
   {
     name: "fall",
@@ -53,8 +44,7 @@ export const probeFields = [
     help: "The number of consecutive failures after which the service is considered unhealthy. The rule then drains on this host.",
     kind: "number",
     range: [1, 10],
-    fallback: 2,
-    isRequired: false,
+    ...defaultsTo(2),
   },
   {
     name: "whenAllFail",
@@ -62,8 +52,7 @@ export const probeFields = [
     help: "What happens if the probe fails on all hosts. serve: all hosts keep serving. stop: no host serves the ports.",
     kind: "choice",
     choices: ["serve", "stop"],
-    fallback: "serve",
-    isRequired: false,
+    ...defaultsTo("serve"),
   },
   {
     name: "timeoutMs",
@@ -82,8 +71,7 @@ export const probeFields = [
     help: "The state that hooks see after the host has lost its clients to this probe. If several probes fail, failed wins.",
     kind: "choice",
     choices: ["failed", "standby"],
-    fallback: "failed",
-    isRequired: false,
+    ...defaultsTo("failed"),
     later: "a probe's state for hooks",
   },
 ] as const satisfies readonly Field[];
@@ -144,8 +132,7 @@ export const scriptFields = [
     title: "Sandbox",
     help: "If off, the program runs outside the agent's sandbox, like a hook. It can then use ping, sudo and all of its user's files.",
     kind: "flag",
-    fallback: true,
-    isRequired: false,
+    ...defaultsTo(true),
     later: "script probes outside the sandbox",
   },
 ] as const satisfies readonly Field[];
@@ -176,68 +163,61 @@ export const processFields = [
   },
 ] as const satisfies readonly Field[];
 
+/** The settings of one kind of probe: its own fields and check, and those that all kinds share. */
+// @__NO_SIDE_EFFECTS__
+function probeKind<const Fields extends readonly Field[], Written>(
+  fields: Fields,
+  check?: (written: Written) => FieldError[],
+) {
+  return {
+    kind: "object",
+    fields: [...fields, ...probeFields],
+    check: (written: Timing & Written): FieldError[] => [
+      ...checkTimeout(written),
+      ...(check?.(written) ?? []),
+    ],
+    ...optional,
+  } as const;
+}
+
 const kindFields = [
   {
     name: "tcp",
     title: "TCP probe",
     help: "Healthy if the port accepts a connection, and the server sends the expected text.",
-    kind: "object",
-    fields: [port, ...dialogFields, ...probeFields],
-    check: (written: Timing & Dialog): FieldError[] => [...checkTimeout(written), ...checkDialog(written)],
-    ...optional,
+    ...probeKind([port, ...dialogFields], checkDialog),
   },
   {
     name: "http",
     title: "HTTP probe",
     help: "Healthy if a GET request gets the expected response.",
-    kind: "object",
-    fields: [...requestFields, ...probeFields],
-    check: checkTimeout,
-    ...optional,
+    ...probeKind(requestFields),
   },
   {
     name: "https",
     title: "HTTPS probe",
     help: "Healthy if a GET request over TLS gets the expected response.",
-    kind: "object",
-    fields: [...requestFields, ...tlsFields, ...probeFields],
-    check: (written: Timing & TlsNames): FieldError[] => [
-      ...checkTimeout(written),
-      ...checkServerName(written),
-    ],
-    ...optional,
+    ...probeKind([...requestFields, ...tlsFields], checkServerName),
     later: "health probes over HTTPS",
   },
   {
     name: "script",
     title: "Script probe",
     help: "Healthy if the program exits with status 0.",
-    kind: "object",
-    fields: [...scriptFields, ...probeFields],
-    check: (written: Timing & WrittenCommand): FieldError[] => [
-      ...checkTimeout(written),
-      ...checkCommand(written),
-    ],
-    ...optional,
+    ...probeKind(scriptFields, checkCommand),
   },
   {
     name: "unit",
     title: "Unit probe",
     help: "Healthy if the systemd unit is active or reloading.",
-    kind: "object",
-    fields: [...unitFields, ...probeFields],
-    check: checkTimeout,
-    ...optional,
+    ...probeKind(unitFields),
     later: "health probes for a systemd unit",
   },
   {
     name: "process",
     title: "Process probe",
     help: "Healthy if a process with this name runs. Zombies and stopped processes do not count.",
-    kind: "object",
-    fields: [...processFields, ...probeFields],
-    check: checkTimeout,
-    ...optional,
+    ...probeKind(processFields),
     later: "health probes for a process",
   },
 ] as const satisfies readonly Field[];
@@ -340,12 +320,7 @@ function checkWhenAllFail(probes: Record<string, { whenAllFail?: string } | unde
   return [{ message: "the probes of a rule must have the same whenAllFail", cure }];
 }
 
-interface Dialog {
-  send?: string;
-  expect?: string;
-}
-
-function checkDialog({ send, expect }: Dialog): FieldError[] {
+function checkDialog({ send, expect }: IntentOf<typeof dialogFields>): FieldError[] {
   if (!send || expect) return [];
   const cure = "Set expect to a part of the server's response.";
   return [{ path: ["send"], about: ["no-expect"], message: "the probe sends text, but expects none", cure }];

@@ -1,5 +1,5 @@
 /** The fields of a program that a host runs: a probe's script or a hook. */
-import { type Field, type FieldError, optional, required } from "../fleet/index.ts";
+import { defaultsTo, type Field, type FieldError, optional, required } from "../fleet/index.ts";
 
 export const commandFields = [
   {
@@ -30,8 +30,7 @@ export const userField = {
   length: [1, 32],
   pattern: { source: accountName, says: "write the name of a user, for example root" },
   values: "a user name",
-  fallback: "nobody",
-  isRequired: false,
+  ...defaultsTo("nobody"),
 } as const satisfies Field;
 
 export const groupField = {

@@ -1,5 +1,6 @@
 /** The schema of a WLBS cluster and its hosts. */
 import {
+  defaultsTo,
   type Field,
   type IntentOf,
   isSameJson,
@@ -43,8 +44,7 @@ export const hostFields = [
     help: "The state that the host starts in, unless a command has set a different one.",
     kind: "choice",
     choices: ["started", "stopped", "suspended"],
-    fallback: "started",
-    isRequired: false,
+    ...defaultsTo("started"),
     isAlwaysWritten: true,
   },
   {
@@ -52,8 +52,7 @@ export const hostFields = [
     title: "Keep suspended state",
     help: "A suspended host stays suspended after a restart, regardless of its initial state.",
     kind: "flag",
-    fallback: true,
-    isRequired: false,
+    ...defaultsTo(true),
   },
 ] as const satisfies readonly Field[];
 
@@ -147,8 +146,7 @@ export const clusterFields = [
       `${periodMs} ms x ${tolerance} (a dead host is found in ${(periodMs * tolerance) / 1000} s)`,
     values:
       "`default` 125 ms x 4, `fast` 100 ms x 3, `nlb` 1000 ms x 5, `virtual` 250 ms x 8, or `{ periodMs, tolerance }`",
-    fallback: "default",
-    isRequired: false,
+    ...defaultsTo("default"),
     isAlwaysWritten: true,
   },
   {
@@ -157,8 +155,7 @@ export const clusterFields = [
     help: "multicast: one datagram reaches all hosts. unicast: each host sends a copy to every other host, for networks that drop multicast.",
     kind: "choice",
     choices: ["multicast", "unicast"],
-    fallback: "multicast",
-    isRequired: false,
+    ...defaultsTo("multicast"),
     later: true,
   },
   {
@@ -167,8 +164,7 @@ export const clusterFields = [
     help: "How frames for a virtual IP reach all hosts.",
     kind: "choice",
     choices: ["unicast", "multicast", "igmp", "direct"],
-    fallback: "multicast",
-    isRequired: false,
+    ...defaultsTo("multicast"),
     isAlwaysWritten: true,
   },
   {
@@ -184,8 +180,7 @@ export const clusterFields = [
     help: "Which hosts keep serving during a network partition. serve: all of them, as in NLB. majority: only the side with the most hosts; in a tie, the side with the lowest host ID.",
     kind: "choice",
     choices: ["serve", "majority"],
-    fallback: "serve",
-    isRequired: false,
+    ...defaultsTo("serve"),
   },
   {
     name: "failbackDelayS",
@@ -194,8 +189,7 @@ export const clusterFields = [
     kind: "number",
     range: [0, 3600],
     unit: "s",
-    fallback: 0,
-    isRequired: false,
+    ...defaultsTo(0),
     later: true,
   },
   {
@@ -213,8 +207,7 @@ export const clusterFields = [
     title: "ICMP filter",
     help: "If on, only the default host answers pings to a virtual IP. Otherwise every host does.",
     kind: "flag",
-    fallback: false,
-    isRequired: false,
+    ...defaultsTo(false),
   },
   {
     name: "hosts",

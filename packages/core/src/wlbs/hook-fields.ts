@@ -1,5 +1,5 @@
 /** The schema of a port rule's hooks. */
-import { type Field, type IntentOf, optional } from "../fleet/index.ts";
+import { defaultsTo, type Field, type IntentOf, optional } from "../fleet/index.ts";
 import { checkCommand, commandFields, groupField, userField } from "../probes/program-fields.ts";
 import { programText } from "../probes/text.ts";
 
@@ -10,8 +10,7 @@ export const hookFields = [
     help: "The hook runs when the rule enters this state on the host. changed: any state. not-serving: standby, failed or stopped.",
     kind: "choice",
     choices: ["changed", "serving", "not-serving", "draining", "standby", "failed", "stopped"],
-    fallback: "changed",
-    isRequired: false,
+    ...defaultsTo("changed"),
   },
   ...commandFields,
   userField,
@@ -23,24 +22,21 @@ export const hookFields = [
     kind: "number",
     range: [1, 600],
     unit: "s",
-    fallback: 30,
-    isRequired: false,
+    ...defaultsTo(30),
   },
   {
     name: "keepalivedArgs",
     title: "Arguments of keepalived",
     help: "Appends the two last arguments of a keepalived notify script: the state (MASTER, BACKUP, FAULT or STOP) and a priority.",
     kind: "flag",
-    fallback: false,
-    isRequired: false,
+    ...defaultsTo(false),
   },
   {
     name: "waitForDrain",
     title: "Wait for a drain",
     help: "If off, this hook treats draining as standby, so it runs while the host still has open connections.",
     kind: "flag",
-    fallback: true,
-    isRequired: false,
+    ...defaultsTo(true),
     later: "hooks that do not wait for a drain",
   },
 ] as const satisfies readonly Field[];

@@ -2,6 +2,7 @@
 import {
   type Cidr,
   canonicalAddress,
+  defaultsTo,
   defineMessages,
   type Field,
   type FieldError,
@@ -39,8 +40,7 @@ export const ruleFields = [
     stored: { kind: "text", length: [2, 64], isNullable: true },
     values: "an address, or `all`",
     empty: "all virtual IPs",
-    fallback: "all",
-    isRequired: false,
+    ...defaultsTo("all"),
   },
   {
     name: "ports",
@@ -62,8 +62,7 @@ export const ruleFields = [
     help: "The protocol that the rule covers.",
     kind: "choice",
     choices: ["tcp", "udp", "both"],
-    fallback: "both",
-    isRequired: false,
+    ...defaultsTo("both"),
     isAlwaysWritten: true,
   },
   {
@@ -72,8 +71,7 @@ export const ruleFields = [
     help: "multiple: the hosts share the clients by load weight. single: one host serves all clients, by handling priority. disabled: the ports are blocked.",
     kind: "choice",
     choices: ["multiple", "single", "disabled"],
-    fallback: "multiple",
-    isRequired: false,
+    ...defaultsTo("multiple"),
   },
   {
     name: "affinity",
@@ -81,8 +79,7 @@ export const ruleFields = [
     help: "Which connections go to the same host, in multiple mode. none: each connection is balanced separately. single: all connections of one client address. network: all connections of one /24, or IPv6 /64, network.",
     kind: "choice",
     choices: ["none", "single", "network"],
-    fallback: "single",
-    isRequired: false,
+    ...defaultsTo("single"),
     isAlwaysWritten: true,
   },
   {
@@ -92,16 +89,14 @@ export const ruleFields = [
     kind: "number",
     range: [0, 240],
     unit: "min",
-    fallback: 0,
-    isRequired: false,
+    ...defaultsTo(0),
   },
   {
     name: "failback",
     title: "Failback",
     help: "In single mode, clients move back to a higher-priority host when it returns. If off, they stay until their current host fails or drains.",
     kind: "flag",
-    fallback: true,
-    isRequired: false,
+    ...defaultsTo(true),
     later: true,
   },
   {
@@ -109,8 +104,7 @@ export const ruleFields = [
     title: "Forward local clients",
     help: "In single mode, a program on a standby host that connects to the virtual IP reaches the serving host. If off, it reaches its own host.",
     kind: "flag",
-    fallback: false,
-    isRequired: false,
+    ...defaultsTo(false),
     later: "forwarding of local clients",
   },
   {

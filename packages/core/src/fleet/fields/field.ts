@@ -133,6 +133,11 @@ export const textPatterns: { path: RegExp; interface: RegExp } & Partial<Record<
 export const required = { fallback: null, isRequired: true } as const;
 export const optional = { fallback: null, isRequired: false } as const;
 
+// @__NO_SIDE_EFFECTS__
+export function defaultsTo<const Written extends Field["fallback"]>(fallback: Written) {
+  return { fallback, isRequired: false } as const;
+}
+
 type ShapeValue<S> = S extends { codec: { read(...written: never[]): infer Value } }
   ? Value
   : S extends { fields: infer Fields extends readonly Field[] }
@@ -197,10 +202,8 @@ export function onlyFields<F extends Field, Name extends F["name"]>(
   fields: readonly F[],
   ...names: Name[]
 ): Extract<F, { name: Name }>[] {
-  return names.flatMap((name) => fields.filter((field) => field.name === name)) as Extract<
-    F,
-    { name: Name }
-  >[];
+  const named = names.flatMap((name) => fields.filter((field) => field.name === name));
+  return named as Extract<F, { name: Name }>[];
 }
 
 /** The fields that are copied unchanged from the intent into a policy, except the named ones. */

@@ -1,5 +1,5 @@
 /** The schema of an HTTP or HTTPS request and its expected response, for probes and outside checks. */
-import { type Field, type FieldError, type IntentOf, optional, required } from "./field.ts";
+import { defaultsTo, type Field, type FieldError, type IntentOf, optional, required } from "./field.ts";
 
 export const httpFields = [
   {
@@ -33,8 +33,7 @@ export const httpFields = [
     options: [{ kind: "number" }, { kind: "text" }],
     check: checkStatus,
     values: "a code from 100 to 599, or a range of codes",
-    fallback: "200-399",
-    isRequired: false,
+    ...defaultsTo("200-399"),
   },
   {
     name: "contains",
@@ -72,12 +71,11 @@ export const tlsFields = [
       says: "write any (no verification), system (the host's trust store), or the path to your CA certificate",
     },
     values: "`any`, `system` or an absolute path",
-    fallback: "any",
-    isRequired: false,
+    ...defaultsTo("any"),
   },
 ] as const satisfies readonly Field[];
 
-export interface TlsNames {
+interface TlsNames {
   authority: string;
   serverName?: string;
   host?: string;

@@ -1,5 +1,5 @@
 /** How Bulkhead pauses the PgBouncer on a service's machines. See docs/guides/pgbouncer.md. */
-import { type Field, type FieldError, type IntentOf, optional } from "./field.ts";
+import { defaultsTo, type Field, type FieldError, type IntentOf, optional } from "./field.ts";
 
 export const longTransactionChoices = ["wait", "proceed", "give-up"] as const;
 export type LongTransactionChoice = (typeof longTransactionChoices)[number];
@@ -25,8 +25,7 @@ const poolFields = [
     kind: "number",
     range: [1, 60],
     unit: "s",
-    fallback: usual.finishS,
-    isRequired: false,
+    ...defaultsTo(usual.finishS),
   },
   {
     name: "longTransactions",
@@ -34,8 +33,7 @@ const poolFields = [
     help: "What happens if one takes longer. wait: the pools resume until it has finished. proceed: it fails. give-up: nothing moves.",
     kind: "choice",
     choices: longTransactionChoices,
-    fallback: usual.longTransactions,
-    isRequired: false,
+    ...defaultsTo(usual.longTransactions),
   },
   {
     name: "maxPauseS",
@@ -44,8 +42,7 @@ const poolFields = [
     kind: "number",
     range: [2, 600],
     unit: "s",
-    fallback: usual.maxPauseS,
-    isRequired: false,
+    ...defaultsTo(usual.maxPauseS),
   },
 ] as const satisfies readonly Field[];
 
@@ -59,12 +56,8 @@ function checkTimes({
   maxPauseS = usual.maxPauseS,
 }: Partial<PoolSettings>): FieldError[] {
   if (finishS < maxPauseS) return [];
-  return [
-    {
-      message: "the pause could be over before the move begins",
-      cure: `Set maxPauseS to more than finishS (${finishS}).`,
-    },
-  ];
+  const cure = `Set maxPauseS to more than finishS (${finishS}).`;
+  return [{ message: "the pause could be over before the move begins", cure }];
 }
 
 export const pgbouncerField = {
@@ -75,8 +68,7 @@ export const pgbouncerField = {
   options: [{ kind: "flag" }, { kind: "object", fields: poolFields, check: checkTimes }],
   error: "write true, false, or settings such as { longTransactions: proceed }",
   values: "`true`, `false`, or settings",
-  fallback: false,
-  isRequired: false,
+  ...defaultsTo(false),
   isCompiled: true,
   codec: {
     read: (written: boolean | PoolSettings): true | PoolSettings | undefined => written || undefined,

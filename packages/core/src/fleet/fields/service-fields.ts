@@ -3,7 +3,7 @@
  * from the intent, so that the hashes of older plans still match.
  */
 
-import { type Field, type FieldError, type IntentOf, optional, required } from "./field.ts";
+import { defaultsTo, type Field, type FieldError, type IntentOf, optional, required } from "./field.ts";
 import { checkServerName, httpFields, tlsFields } from "./http-request.ts";
 import { pgbouncerField } from "./pool-fields.ts";
 
@@ -125,8 +125,7 @@ export const serviceFields = [
     },
     length: [0, 32],
     values: "up to 32 services, such as `[data/sql]`",
-    fallback: [],
-    isRequired: false,
+    ...defaultsTo([]),
     isCompiled: true,
     codec: {
       read: (services: string[]): string[] | undefined => (services.length > 0 ? services : undefined),
@@ -142,8 +141,7 @@ export const serviceFields = [
     options: [{ kind: "flag" }, { kind: "object", fields: outsideFields, check: checkOneRequest }],
     error: "write true, false, or settings such as { http: { path: / } }",
     values: "`true`, `false`, or settings",
-    fallback: true,
-    isRequired: false,
+    ...defaultsTo(true),
     isCompiled: true,
     codec: {
       read: (check: boolean | OutsideSettings): false | OutsideSettings | undefined =>

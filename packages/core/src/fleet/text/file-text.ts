@@ -25,6 +25,7 @@ declare const TextDecoder: new (
   encoding: string,
   options?: { fatal?: boolean },
 ) => { decode(bytes: Uint8Array): string };
+declare const TextEncoder: new () => { encode(text: string): Uint8Array };
 
 /** Order matters: the UTF-32LE mark starts with the UTF-16LE mark. */
 const byteOrderMarks: [encoding: string, mark: number[]][] = [
@@ -139,14 +140,7 @@ function firstInvalidByte(bytes: Uint8Array): Message<TextError> {
   }
 }
 
-function utf8Length(text: string): number {
-  let length = 0;
-  for (const character of text) {
-    const code = character.codePointAt(0) ?? 0;
-    length += code < 0x80 ? 1 : code < 0x800 ? 2 : code < 0x1_0000 ? 3 : 4;
-  }
-  return length;
-}
+const utf8Length = (text: string): number => new TextEncoder().encode(text).length;
 
 /** For another program's configuration. Text that is neither UTF-16 nor valid UTF-8 is read as Windows-1252, which covers Latin-1. */
 export function decodeText(bytes: Uint8Array): string {

@@ -1,5 +1,5 @@
 /** Where Bulkhead reads the time and result of a group's last backup. */
-import { defineMessages, type Field, type IntentOf, optional } from "../../fleet/index.ts";
+import { defaultsTo, defineMessages, type Field, type IntentOf, optional } from "../../fleet/index.ts";
 import { checkCommand, commandFields, userField, type WrittenCommand } from "../../probes/program-fields.ts";
 
 /** A weekly backup, and a day to spare. */
@@ -33,8 +33,7 @@ const backupFields = [
     kind: "number",
     range: [1, 8_784],
     unit: "h",
-    fallback: usualMaxAgeHours,
-    isRequired: false,
+    ...defaultsTo(usualMaxAgeHours),
   },
 ] as const satisfies readonly Field[];
 

@@ -1,5 +1,6 @@
 /** The schema of a pair's fencing: fence devices in the order in which they are tried, and the watchdog. */
 import {
+  defaultsTo,
   defineMessages,
   type Field,
   type FieldError,
@@ -36,8 +37,7 @@ export const fenceDeviceFields = [
     kind: "map",
     key: "node",
     item: { kind: "parameters" },
-    fallback: {},
-    isRequired: false,
+    ...defaultsTo({}),
     isAlwaysWritten: true,
   },
 ] as const satisfies readonly Field[];
@@ -59,8 +59,7 @@ export const fencingFields = [
     // Pacemaker has nine levels, and `agent` and the watchdog take one each.
     length: [0, 7],
     item: { kind: "object", fields: fenceDeviceFields },
-    fallback: [],
-    isRequired: false,
+    ...defaultsTo([]),
     later: "fallback fence devices",
   },
   {
@@ -68,8 +67,7 @@ export const fencingFields = [
     title: "Watchdog fencing",
     help: "A node that hangs or loses quorum resets itself. Needs a witness, a watchdog device and the package sbd. Fence devices are tried first.",
     kind: "flag",
-    fallback: false,
-    isRequired: false,
+    ...defaultsTo(false),
     later: watchdogFeature,
   },
   {
@@ -80,8 +78,7 @@ export const fencingFields = [
     length: [1, 32],
     pattern: { source: "^/dev/watchdog[0-9]*$", says: "expected /dev/watchdog or /dev/watchdogN" },
     values: "/dev/watchdog or /dev/watchdogN",
-    fallback: defaultWatchdogDevice,
-    isRequired: false,
+    ...defaultsTo(defaultWatchdogDevice),
     later: watchdogFeature,
   },
 ] as const satisfies readonly Field[];
