@@ -8,6 +8,7 @@ import { type ClusterKey, clustersOf, pairsOf } from "./clusters.ts";
 import { nodeRoles } from "./intent-queries.ts";
 import { orderedLike } from "./key-order.ts";
 import type { KeptPolicies } from "./policies.ts";
+import { asBystander, type RefusalMessage } from "./refusals.ts";
 import type { Intent, Inventory, Plan } from "./types.ts";
 
 /** While one of these rules is broken, no policy can be compiled for a cluster, or its nodes could not apply one. */
@@ -30,13 +31,12 @@ export function excuseBystanders(
 ): { refusals: Refusal[]; excused: ClusterKey[] } {
   const excused: ClusterKey[] = [];
   const refusals = found.map((refusal): Refusal => {
-    const { severity, rule, reason } = refusal;
+    const { severity, rule } = refusal;
     if (bystanders.size === 0 || severity !== "error" || !prerequisiteRules.includes(rule)) return refusal;
     const owners = ownersOf(refusal, intent);
     if (owners.length === 0 || !owners.every((key) => bystanders.has(key))) return refusal;
     excused.push(...owners);
-    const note = "This plan does not change that cluster or pair, so it keeps its deployed policy.";
-    return { ...refusal, severity: "warn", reason: `${reason} ${note}` };
+    return asBystander(refusal);
   });
   return { refusals, excused };
 }
@@ -75,7 +75,11 @@ export function keepDeployed(
 }
 
 /** R4 and R5 for the addresses in kept policies. A node with an unplugged cable does not report its address, but still owns it. */
-export function checkKeptAddresses(intent: Intent, inventory: Inventory, { mscs }: KeptPolicies): Refusal[] {
+export function checkKeptAddresses(
+  intent: Intent,
+  inventory: Inventory,
+  { mscs }: KeptPolicies,
+): RefusalMessage[] {
   const members = new Set(
     [...mscs.values()].flatMap(({ nodes, witness }) => [...nodes.map(({ node }) => node), witness?.node]),
   );

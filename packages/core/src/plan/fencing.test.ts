@@ -1,6 +1,7 @@
 /** Watchdog fencing and fallback devices, from the plan to the verdict on protection. */
 
 import { describe, expect, it } from "vitest";
+import { render } from "../fleet/index.ts";
 import { setupGaps } from "../mscs/checks/catalog.ts";
 import { fencingChecks } from "../mscs/checks/fencing.ts";
 import { prerequisiteChecks } from "../mscs/checks/prerequisites.ts";
@@ -15,7 +16,6 @@ import { plannedState, stateOf } from "../mscs/what-if/state.ts";
 import { membershipAfter } from "../mscs/what-if/votes.ts";
 import { warningsOf } from "../mscs/what-if/warnings.ts";
 import { resolveSecrets } from "../secrets/index.ts";
-import { changeText } from "./changes/change.ts";
 import { fencingChanges, fencingPause } from "./changes/fencing-changes.ts";
 import { maskedChanges } from "./changes/masked-changes.ts";
 import { planFleet } from "./index.ts";
@@ -164,10 +164,10 @@ describe("a plan", () => {
   });
 
   it("describes the changes, and hides passwords", () => {
-    expect(fencingChanges(null, everything).map(changeText)).toEqual([
+    expect(fencingChanges(null, everything).map(render)).toEqual([
       "fencing by fence_ipmilan, then fence_apc, then watchdog is added",
     ]);
-    expect(fencingChanges(watchdog, ipmi).map(changeText)).toEqual([
+    expect(fencingChanges(watchdog, ipmi).map(render)).toEqual([
       "fence device fence_ipmilan is added",
       "watchdog fencing is turned off",
     ]);
@@ -185,7 +185,7 @@ describe("a plan", () => {
   it("announces a pause if sbd restarts and no device covers it", () => {
     const pause = (fencing: Fencing, tokenMs: number) =>
       fencingPause(samplePair({ fencing: watchdog, tokenMs: 1000 }), samplePair({ fencing, tokenMs })).map(
-        changeText,
+        render,
       );
     expect(pause(watchdog, 2000)).toEqual(has("fencing pauses"));
     expect(pause({ ...watchdog, watchdogDevice: "/dev/watchdog1" }, 1000)).toEqual(has("fencing pauses"));

@@ -1,5 +1,5 @@
 /** Queries on an intent that several checks share. */
-import { parseCidr } from "../fleet/index.ts";
+import { addressOwner, type Message, parseCidr } from "../fleet/index.ts";
 import { memoize } from "./memoize.ts";
 import type { Intent, Inventory, InventoryNode } from "./types.ts";
 
@@ -22,25 +22,21 @@ export function dedicatedIps(intent: Intent): { address: string; node: string; c
   );
 }
 
-/** All floating addresses: the ipAddress resources of all groups. `owner` appears in messages and in policies. */
-export function floatingAddresses(
-  intent: Intent,
-): Record<"address" | "owner" | "cluster" | "group" | "resource", string>[] {
+interface FloatingAddress extends Record<"address" | "cluster" | "group" | "resource", string> {
+  /** Appears in refusals and in policies. */
+  owner: Message;
+}
+
+/** All floating addresses: the ipAddress resources of all groups. */
+export function floatingAddresses(intent: Intent): FloatingAddress[] {
   return Object.entries(intent.mscs).flatMap(([cluster, { groups }]) =>
     Object.entries(groups).flatMap(([group, { resources }]) =>
-      resources.flatMap((resource) =>
-        resource.type === "ipAddress"
-          ? [
-              {
-                address: resource.address,
-                owner: `resource ${resource.name} of group ${group} in ${cluster}`,
-                cluster,
-                group,
-                resource: resource.name,
-              },
-            ]
-          : [],
-      ),
+      resources
+        .filter((resource) => resource.type === "ipAddress")
+        .map(({ name, address }) => {
+          const owner = addressOwner("resource", name, group, cluster);
+          return { address, owner, cluster, group, resource: name };
+        }),
     ),
   );
 }
@@ -69,3 +65,8 @@ export const nodeRoles = memoize((intent: Intent): readonly NodeRole[] => {
   ]);
   return [...wlbs, ...mscs];
 });
+
+/** The nodes and witnesses of all pairs. */
+export function backTierNodes(intent: Intent): Set<string> {
+  return new Set(nodeRoles(intent).flatMap(({ node, role }) => (role === "wlbs" ? [] : [node])));
+}

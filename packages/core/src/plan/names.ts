@@ -1,8 +1,17 @@
 /** Name checks for the fleet file (see fleet/names.ts). Nodes are matched case-insensitively, and no two names may differ only in case. */
 
-import { duplicateNames, findName, mapValues, type Refusal } from "../fleet/index.ts";
+import {
+  defineMessages,
+  duplicateNames,
+  findName,
+  type Message,
+  mapValues,
+  render,
+  type Service,
+} from "../fleet/index.ts";
 import { mapFenceNodes } from "../mscs/index.ts";
-import { refusal, warning } from "./refusals.ts";
+import { eachCluster, hostObjects } from "./checks/iteration.ts";
+import { type RefusalMessage, refusal, warnIf } from "./refusals.ts";
 import type { Intent, Inventory, MscsIntent, RuleIntent, WlbsIntent } from "./types.ts";
 
 /** Replaces node names with their enrolled spelling: WEB-2 in the file becomes web-2. */
@@ -54,33 +63,59 @@ function mapKeys<T>(record: Record<string, T>, named: NameResolver): Record<stri
     : Object.fromEntries(Object.entries(record).map(([key, value]) => [named(key), value]));
 }
 
-/** A set of names that must be unique, and the kind of object that they name. */
+/** A set of names that must be unique. */
 interface Scope {
   path: string;
-  what: string;
+  what: Message;
   names: string[];
 }
 
+const scopeName = defineMessages({
+  tier: (tier: Service) => (tier === "wlbs" ? "WLBS clusters" : "MSCS pairs"),
+  hosts: (cluster: string) => `hosts of ${cluster}`,
+  rules: (cluster: string) => `port rules of ${cluster}`,
+  networks: (pair: string) => `networks of ${pair}`,
+  groups: (pair: string) => `groups of ${pair}`,
+  resources: (group: string) => `resources of group ${group}`,
+});
+
+const say = defineMessages({
+  "same-name": ({ path, what }: Scope, name: string, earlier: string) =>
+    refusal("B-name", [["fleet", `${path}.${name}`]], {
+      about: [earlier],
+      message: `Two ${render(what)} have the same name: ${earlier} and ${name}`,
+      reason: "Names that differ only in case are too easy to confuse.",
+      cure: "Rename the one that you added. Renaming a deployed one removes it and creates a new one.",
+    }),
+  "name-is-host-id": (cluster: string, name: string, other: string) =>
+    refusal("B-name", hostObjects(cluster, name), {
+      about: [other],
+      message: `The name of host ${name} is the host ID of ${other} in ${cluster}`,
+      reason: `Commands accept a host's name or its ID, so ${cluster}:${name} would be ambiguous.`,
+      cure: `Give ${name} the ID ${name}, or give ${other} a different ID.`,
+    }),
+});
+
 /** Intents from older plans may lack sections that were added later. */
 function scopesOf({ wlbs, mscs }: Intent): Scope[] {
-  const scope = (path: string, what: string, record: object | undefined) => ({
+  const scope = (path: string, what: Message, record: object | undefined) => ({
     path,
     what,
     names: Object.keys(record ?? {}),
   });
   return [
-    scope("wlbs", "WLBS clusters", wlbs),
-    scope("mscs", "MSCS pairs", mscs),
+    scope("wlbs", scopeName("tier", "wlbs"), wlbs),
+    scope("mscs", scopeName("tier", "mscs"), mscs),
     ...Object.entries(wlbs).flatMap(([name, cluster]) => [
-      scope(`wlbs.${name}.hosts`, `hosts of ${name}`, cluster.hosts),
-      scope(`wlbs.${name}.rules`, `port rules of ${name}`, cluster.rules),
+      scope(`wlbs.${name}.hosts`, scopeName("hosts", name), cluster.hosts),
+      scope(`wlbs.${name}.rules`, scopeName("rules", name), cluster.rules),
     ]),
     ...Object.entries(mscs).flatMap(([name, pair]) => [
-      scope(`mscs.${name}.networks`, `networks of ${name}`, pair.networks),
-      scope(`mscs.${name}.groups`, `groups of ${name}`, pair.groups),
+      scope(`mscs.${name}.networks`, scopeName("networks", name), pair.networks),
+      scope(`mscs.${name}.groups`, scopeName("groups", name), pair.groups),
       ...Object.entries(pair.groups).map(([group, { resources }]) => ({
         path: `mscs.${name}.groups.${group}.resources`,
-        what: `resources of group ${group}`,
+        what: scopeName("resources", group),
         names: resources.map((resource) => resource.name),
       })),
     ]),
@@ -93,42 +128,22 @@ export function namesIn(intent: Intent): string[] {
 }
 
 /** Names that are already deployed only get a warning. Commands then select the exact match. */
-export function checkSameNames(intent: Intent, inventory: Inventory): Refusal[] {
+export function checkSameNames(intent: Intent, inventory: Inventory): RefusalMessage[] {
   const deployed = new Set(inventory.inForce?.names);
-  return scopesOf(intent).flatMap(({ path, what, names }) =>
-    duplicateNames(names).map(({ name, earlier }) => {
-      const isDeployed = [name, earlier].every((each) => deployed.has(`${path}.${each}`));
-      return (isDeployed ? warning : refusal)("B-name", [["fleet", `${path}.${name}`]], {
-        about: [earlier],
-        message: `Two ${what} have the same name: ${earlier} and ${name}`,
-        reason: "Names that differ only in case are too easy to confuse.",
-        cure: "Rename the one that you added. Renaming a deployed one removes it and creates a new one.",
-      });
+  return scopesOf(intent).flatMap((scope) =>
+    duplicateNames(scope.names).map(({ name, earlier }) => {
+      const isDeployed = [name, earlier].every((each) => deployed.has(`${scope.path}.${each}`));
+      return warnIf(isDeployed, say("same-name", scope, name, earlier));
     }),
   );
 }
 
 /** Commands accept a host's name or its ID, so a name must not equal another host's ID. */
-export function checkNumericNames(intent: Intent): Refusal[] {
-  return Object.entries(intent.wlbs).flatMap(([cluster, { hosts }]) =>
+export function checkNumericNames(intent: Intent): RefusalMessage[] {
+  return eachCluster(intent, (cluster, { hosts }) =>
     Object.keys(hosts).flatMap((name) => {
       const other = Object.entries(hosts).find(([node, { id }]) => node !== name && String(id) === name);
-      if (other === undefined) return [];
-      return [
-        refusal(
-          "B-name",
-          [
-            ["wlbs-cluster", cluster],
-            ["wlbs-host", name],
-          ],
-          {
-            about: [other[0]],
-            message: `The name of host ${name} is the host ID of ${other[0]} in ${cluster}`,
-            reason: `Commands accept a host's name or its ID, so ${cluster}:${name} would be ambiguous.`,
-            cure: `Give ${name} the ID ${name}, or give ${other[0]} a different ID.`,
-          },
-        ),
-      ];
+      return other ? say("name-is-host-id", cluster, name, other[0]) : [];
     }),
   );
 }

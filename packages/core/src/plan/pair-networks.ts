@@ -109,7 +109,7 @@ function staticSubnets(intent: Intent, inventory: Inventory, name: string): stri
     .map(subnetText);
 }
 
-function subnetText(cidr: { address: string; prefixLength: number }): string {
+export function subnetText(cidr: { address: string; prefixLength: number }): string {
   const { address, prefixLength } = networkOf(cidr);
   return `${address}/${prefixLength}`;
 }

@@ -3,10 +3,18 @@
  * that the admin reviewed is the hash that is applied.
  */
 
-import { findName, getOwn, isSameJson, type Refusal, type Wall } from "../fleet/index.ts";
+import {
+  defineMessages,
+  findName,
+  getOwn,
+  isSameJson,
+  type Refusal,
+  render,
+  type Wall,
+} from "../fleet/index.ts";
 import { excuseDeployed } from "./already-deployed.ts";
 import { checkKeptAddresses, excuseBystanders, keepDeployed } from "./bystanders.ts";
-import { change, changeText } from "./changes/change.ts";
+import { change } from "./changes/change.ts";
 import { changesBetween, hasSameService } from "./changes/changes.ts";
 import { maskedChanges } from "./changes/masked-changes.ts";
 import { removalsBetween } from "./changes/removals.ts";
@@ -30,10 +38,11 @@ import { withInterfaces } from "./interfaces.ts";
 import { orderedLike } from "./key-order.ts";
 import { namesIn, withEnrolledNames } from "./names.ts";
 import { compilePolicies, wallOf } from "./policies.ts";
+import type { RefusalMessage } from "./refusals.ts";
 import { chooseSecretVersions } from "./secret-versions.ts";
 import { observersOf, servicesIn } from "./services.ts";
 import { deployedAddresses } from "./static-addresses.ts";
-import type { Intent, Inventory, NodeChange, NodePolicy, Plan, PlanReport } from "./types.ts";
+import type { Intent, Inventory, NodeChange, Plan, PlanReport } from "./types.ts";
 import { exceptNamed, unchangedClusters } from "./unchanged-clusters.ts";
 
 export interface PlanInput {
@@ -50,6 +59,16 @@ export interface PlanInput {
 }
 
 const nothingDeployed: Plan = { parent: null, intent: { wlbs: {}, mscs: {} }, policies: {}, changes: [] };
+
+const say = defineMessages({
+  refused: (count: number) => `Refused: violates ${count} ${count === 1 ? "rule" : "rules"}`,
+  "only-services-change": () => "No node changes, but uses, pgbouncer or outsideCheck does",
+  "nodes-change": (changed: number, total: number) => {
+    if (changed === 0) return "No changes";
+    const toChange = `${changed} ${changed === 1 ? "node" : "nodes"} to change`;
+    return changed === total ? toChange : `${toChange}, ${total - changed} unchanged`;
+  },
+});
 
 /** Never throws on an invalid intent. Errors are returned as refusals, with a null plan. */
 export function planFleet(input: PlanInput): PlanReport {
@@ -75,13 +94,14 @@ export function planFleet(input: PlanInput): PlanReport {
   if (isBlocking(placement.refusals)) return refused(placement.refusals);
   const checked = { ...input, intent, inventory: withoutKeepalivedVips(known, intent) };
   const kept = only ? [...bystanders] : placement.excused;
-  const report = buildPlan(checked, kept, [...placement.refusals, ...warnings]);
+  const noted = [...placement.refusals, ...warnings.map(render)];
+  const report = buildPlan(checked, kept, noted);
   if (report.plan || isRefresh) return report;
   // A bystander's policy follows its machines, and that change can be refused too.
   const { refusals, excused } = excuseBystanders(report.refusals, intent, bystanders);
   if (isBlocking(refusals)) return refused(refusals);
   const excuses = refusals.filter((each, at) => each !== report.refusals[at]);
-  return buildPlan(checked, [...kept, ...excused], [...placement.refusals, ...warnings, ...excuses]);
+  return buildPlan(checked, [...kept, ...excused], [...noted, ...excuses]);
 }
 
 const clusterCount = ({ wlbs, mscs }: Intent): number => Object.keys(wlbs).length + Object.keys(mscs).length;
@@ -90,7 +110,7 @@ const clusterCount = ({ wlbs, mscs }: Intent): number => Object.keys(wlbs).lengt
 function checkIntent({ intent, inventory: known, parent, earlier }: PlanInput): Refusal[] {
   const inventory = withoutKeepalivedVips(known, intent);
   const deployed = parent?.plan.intent ?? null;
-  const check = (subject: Intent): Refusal[] => [
+  const check = (subject: Intent): RefusalMessage[] => [
     ...checkControlCharacters(deployed, subject),
     ...withConflictsExplained(
       { intent: subject, inventory, deployed: deployed ?? nothingDeployed.intent },
@@ -105,7 +125,7 @@ function checkIntent({ intent, inventory: known, parent, earlier }: PlanInput): 
   ];
   const accepted = (): Intent[] =>
     [deployed, earlier].flatMap((each) => (each ? [orderedLike(each, intent)] : []));
-  return [...checkProtected(deployed, intent), ...excuseDeployed(check, intent, accepted)];
+  return [...checkProtected(deployed, intent).map(render), ...excuseDeployed(check, intent, accepted)];
 }
 
 /** Compiles and checks the policies. The clusters in `keys` keep their deployed ones. */
@@ -122,9 +142,7 @@ function buildPlan(input: PlanInput, keys: readonly ClusterKey[], warnings: read
     ...(only ? withOthersKept(all, before, only) : all),
     ...Object.fromEntries(observers.map((node) => [node, { service: "none", wall } as const])),
   };
-  const refusals = [
-    ...checkKeptAddresses(intent, inventory, kept),
-    ...warnings,
+  const found = [
     ...checkR32(before, policies, inventory),
     ...checkClusterWideChanges(before, policies),
     ...checkPolicySizes(before, compiled),
@@ -132,20 +150,21 @@ function buildPlan(input: PlanInput, keys: readonly ClusterKey[], warnings: read
     ...checkTrials(before, policies, inventory),
     ...checkPairRenames(deployed, intent),
     ...checkAffectedUsers(deployed, intent),
-  ];
+  ].map(render);
+  const refusals = [...checkKeptAddresses(intent, inventory, kept).map(render), ...warnings, ...found];
   if (isBlocking(refusals)) return refused(refusals);
   const described = changesBetween(before, policies).map((one) =>
-    observers.includes(one.node) ? { ...one, lines: [changeText(change("observer"))] } : one,
+    observers.includes(one.node) ? { ...one, lines: [render(change("observer"))] } : one,
   );
   const changes = withResent(described, { before, policies, inventory });
   const plan: Plan = { parent: parent?.hash ?? null, intent, policies: sorted(policies), changes };
-  const endings = removalsBetween(before, policies);
+  const endings = removalsBetween(before, policies).map(render);
   const summary =
     changes.length === 0 && deployed && !hasSameServiceSettings(deployed, intent)
-      ? "No node changes, but uses, pgbouncer or outsideCheck does"
-      : summarize(changes.length, Object.keys(policies).length);
+      ? say("only-services-change")
+      : say("nodes-change", changes.length, Object.keys(policies).length);
   const maskedLines = maskedChanges(before, policies);
-  return { refusals, plan, endings, maskedLines, summary, ...(only ? { only } : {}) };
+  return { refusals, plan, endings, maskedLines, summary: render(summary), ...(only ? { only } : {}) };
 }
 
 /** The named observers that have no policy yet. They need one, because it lists the addresses that they may connect to. */
@@ -182,10 +201,7 @@ function withOthersKept(policies: Policies, before: Policies, only: readonly str
 }
 
 /** Version 0.1 gave every node the addresses of both tiers. Keep those lists while they are correct, to avoid a needless change. */
-function withLegacyWall(
-  policies: Record<string, NodePolicy>,
-  { before, wall }: { before: Record<string, NodePolicy>; wall: Wall },
-): Record<string, NodePolicy> {
+function withLegacyWall(policies: Policies, { before, wall }: { before: Policies; wall: Wall }): Policies {
   const isFormer = ({ vips, mscsAddresses }: Wall) => vips.length > 0 && mscsAddresses.length > 0;
   return Object.fromEntries(
     Object.entries(policies).map(([node, policy]) => {
@@ -199,17 +215,13 @@ function withLegacyWall(
 /** Some nodes get the planned policy even if the diff is empty. */
 function withResent(
   changes: NodeChange[],
-  {
-    before,
-    policies,
-    inventory,
-  }: { before: Record<string, NodePolicy>; policies: Record<string, NodePolicy>; inventory: Inventory },
+  { before, policies, inventory }: { before: Policies; policies: Policies; inventory: Inventory },
 ): NodeChange[] {
   const described = new Set(changes.map(({ node }) => node));
   const rest = inventory.nodes.flatMap(({ name, isStray, needsCertificate }): NodeChange[] => {
     const policy = getOwn(policies, name);
     if (!(isStray || needsCertificate) || described.has(name) || policy === undefined) return [];
-    const lines = [changeText(change(isStray ? "stray" : "certificate"))];
+    const lines = [render(change(isStray ? "stray" : "certificate"))];
     return [{ node: name, before: getOwn(before, name)?.service ?? null, after: policy.service, lines }];
   });
   return [...changes, ...rest].sort((a, b) => (a.node < b.node ? -1 : 1));
@@ -217,19 +229,14 @@ function withResent(
 
 function refused(refusals: Refusal[]): PlanReport {
   const count = refusals.filter(({ severity }) => severity === "error").length;
-  const rules = count === 1 ? "rule" : "rules";
-  return { refusals, plan: null, summary: `Refused: violates ${count} ${rules}` };
+  return { refusals, plan: null, summary: render(say("refused", count)) };
 }
 
 /**
  * Gives a `none` policy to enrolled nodes that had a role, and to stray nodes, whose role is unknown. Nodes that are no longer
  * enrolled get no policy.
  */
-function releasePolicies(
-  before: Record<string, NodePolicy>,
-  inventory: Inventory,
-  wall: Wall,
-): Record<string, NodePolicy> {
+function releasePolicies(before: Policies, inventory: Inventory, wall: Wall): Policies {
   return Object.fromEntries(
     inventory.nodes
       .filter(({ name, isStray }) => isStray || Object.hasOwn(before, name))
@@ -239,10 +246,4 @@ function releasePolicies(
 
 function sorted<T>(record: Record<string, T>): Record<string, T> {
   return Object.fromEntries(Object.entries(record).sort(([a], [b]) => (a < b ? -1 : 1)));
-}
-
-function summarize(changed: number, total: number): string {
-  if (changed === 0) return "No changes";
-  const toChange = `${changed} ${changed === 1 ? "node" : "nodes"} to change`;
-  return changed === total ? toChange : `${toChange}, ${total - changed} unchanged`;
 }

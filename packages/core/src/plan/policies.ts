@@ -1,5 +1,13 @@
 /** Compiles a validated intent into one policy per node. Policies are complete, so nodes make no decisions. */
-import { markShared, type ServedPair, valuesOf, type Wall, type WitnessPolicy } from "../fleet/index.ts";
+import {
+  addressOwner,
+  markShared,
+  render,
+  type ServedPair,
+  valuesOf,
+  type Wall,
+  type WitnessPolicy,
+} from "../fleet/index.ts";
 import {
   groupFields,
   type MscsPolicy,
@@ -69,22 +77,19 @@ export function wallOf(intent: Intent, inventory: Inventory, kept: KeptPolicies)
     const address = member
       ? member[at.link === 0 ? "address" : "secondAddress"]
       : linkAddress(intent, inventory, at);
-    return address === null ? [] : [{ address, owner: `node ${at.node}` }];
+    return address === null ? [] : [{ address, owner: addressOwner("node", at.node) }];
   });
   const witnesses = Object.entries(intent.mscs).flatMap(([cluster, { witness }]) => {
     if (witness === null) return [];
     const address =
       kept.mscs.get(cluster)?.witness?.address ??
       witnessAddress(intent, inventory, { cluster, node: witness });
-    return address === null ? [] : [{ address, owner: `witness ${witness}` }];
+    return address === null ? [] : [{ address, owner: addressOwner("witness", witness) }];
   });
+  const owned = [...floatingAddresses(intent), ...nodeAddresses, ...witnesses];
   return markShared({
     vips: virtualIps(intent),
-    mscsAddresses: [
-      ...floatingAddresses(intent).map(({ address, owner }) => ({ address, owner })),
-      ...nodeAddresses,
-      ...witnesses,
-    ],
+    mscsAddresses: owned.map(({ address, owner }) => ({ address, owner: render(owner) })),
   });
 }
 

@@ -1,9 +1,9 @@
 /** Rules with lists of ports, probes or hooks, and separate rules that should be one: overlaps, older agents, warnings and plan changes. */
 import { expect, test } from "vitest";
 import { supportedFeatures } from "../agent-features.ts";
+import { render } from "../fleet/index.ts";
 import type { Probe } from "../probes/index.ts";
 import type { Hook } from "../wlbs/index.ts";
-import { changeText } from "./changes/change.ts";
 import { wlbsChanges } from "./changes/wlbs-changes.ts";
 import { ruleChanges } from "./changes/wlbs-rule-changes.ts";
 import { sampleIntent, sampleRuleIntent } from "./testing/sample.ts";
@@ -68,7 +68,7 @@ test("the plan shows where the ports of a merged rule go", () => {
   const { web } = sampleIntent().wlbs;
   if (!web) throw new Error("no sample cluster");
   const policyOf = (rules: Record<string, RuleIntent>) => compileWlbs("web", { ...web, rules });
-  expect(wlbsChanges(policyOf({ ftp: control, data }), policyOf({ ftp })).map(changeText)).toEqual([
+  expect(wlbsChanges(policyOf({ ftp: control, data }), policyOf({ ftp })).map(render)).toEqual([
     "port rule web/data is removed: other rules cover its ports",
     "web/ftp: ports change from 21 to 21, 20000-20999",
   ]);
@@ -124,7 +124,7 @@ test.each<[RuleIntent, RuleIntent, string]>([
   ],
 ])("a plan names only the probe or hook that changes (%#)", (before, after, sentence) => {
   const [old, next] = [compiled(before), compiled(after)];
-  expect(ruleChanges(old.rules[0]!, next.rules[0]!, next).map(changeText)).toEqual([
+  expect(ruleChanges(old.rules[0]!, next.rules[0]!, next).map(render)).toEqual([
     expect.stringContaining(sentence),
   ]);
 });

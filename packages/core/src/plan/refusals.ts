@@ -1,8 +1,18 @@
-/** Constructors for refusals and warnings. The checks supply the text. */
-import type { ObjectRef, PlanCode, Refusal, RefusalText } from "../fleet/index.ts";
+/** Constructors for refusals and warnings. Each check has a catalog that supplies the text. */
+import {
+  type Message,
+  type ObjectRef,
+  type PlanCode,
+  type Refusal,
+  type RefusalText,
+  render,
+} from "../fleet/index.ts";
 import { createRefusal, type Objects } from "../fleet/refusals/create.ts";
 
 export type { Objects };
+
+/** What a check returns: the code and arguments of a refusal or warning. */
+export type RefusalMessage = Message<Refusal>;
 
 /** Creates a refusal that blocks the plan. */
 export function refusal(rule: PlanCode, objects: Objects, words: RefusalText): Refusal {
@@ -14,6 +24,11 @@ export function warning(rule: PlanCode, objects: Objects, words: RefusalText): R
   return { ...refusal(rule, objects, words), severity: "warn" };
 }
 
+/** Turns a refusal into a warning if `isTolerated`. It keeps its code and arguments. */
+export function warnIf(isTolerated: boolean, found: RefusalMessage): RefusalMessage {
+  return isTolerated ? { ...found, text: () => ({ ...render(found), severity: "warn" }) } : found;
+}
+
 export const isWallRule = (rule: string): boolean => /^R[1-5]$/.test(rule);
 
 /** Turns a refusal into a warning, for a setting that was deployed before its check existed. */
@@ -22,10 +37,14 @@ export function asAlreadyDeployed(found: Refusal): Refusal {
   return { ...found, severity: "warn", reason };
 }
 
-export function mentioning(found: Refusal, objects: Objects): Refusal {
-  const mentions = [...(found.mentions ?? []), ...objects.map(([kind, name]) => ({ kind, name }))];
-  return mentions.length === 0 ? found : { ...found, mentions };
+/** Turns a refusal into a warning, for a cluster or pair that the plan leaves as it is. */
+export function asBystander(found: Refusal): Refusal {
+  const note = "This plan does not change that cluster or pair, so it keeps its deployed policy.";
+  return { ...found, severity: "warn", reason: `${found.reason} ${note}` };
 }
+
+export const named = (kind: ObjectRef["kind"], ...names: string[]): Objects =>
+  names.map((name) => [kind, name]);
 
 export const refs = (kind: ObjectRef["kind"], names: readonly string[]): ObjectRef[] =>
   names.map((name) => ({ kind, name }));

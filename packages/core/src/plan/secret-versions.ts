@@ -1,8 +1,8 @@
 /** Decides whether a plan deploys the new value of a named secret. The device or service may not have that value yet. */
-import { getOwn, groupBy, type Refusal, type RefusalText } from "../fleet/index.ts";
+import { defineMessages, getOwn, groupBy, type Service } from "../fleet/index.ts";
 import { isSecretId, secretNameOf, secretsUsedBy } from "../secrets/index.ts";
 import { type ClusterKey, clustersOf, type Policies, pairsOf } from "./clusters.ts";
-import { warning } from "./refusals.ts";
+import { type RefusalMessage, warning } from "./refusals.ts";
 import type { Intent, Inventory } from "./types.ts";
 
 type Versions = NonNullable<Inventory["secrets"]>;
@@ -11,8 +11,26 @@ interface SecretChoice {
   secrets: Versions;
   /** The clusters and pairs that get a new value. */
   rotated: string[];
-  warnings: Refusal[];
+  warnings: RefusalMessage[];
 }
+
+const say = defineMessages({
+  "secret-kept": (tier: Service, cluster: string, name: string) =>
+    warning("B-secret-version", [[`${tier}-cluster`, cluster]], {
+      message: `Secret ${name} has a new value, but ${cluster} keeps the deployed one`,
+      reason: "Neither an undo nor a change to another cluster deploys a new value.",
+      cure: `When the device or service has the new value, apply the fleet file with --only ${cluster}, or without changes.`,
+      about: [name],
+    }),
+  "secret-rotated": (tier: Service, cluster: string, name: string) =>
+    warning("B-secret-version", [[`${tier}-cluster`, cluster]], {
+      message: `This plan changes the value of secret ${name} in ${cluster}`,
+      reason:
+        "Fencing, resources, probes and hooks that use it fail unless their device or service has the same value.",
+      cure: "Change the password in the device or service before you apply this plan.",
+      about: [name],
+    }),
+});
 
 /** `offered` has the newest versions. A cluster for which `keeps` is true stays at those in `before`. */
 export function chooseSecretVersions(
@@ -32,25 +50,9 @@ export function chooseSecretVersions(
         const isKept = keeps(`${tier}.${cluster}`);
         if (isKept) ids.set(name, deployedId);
         else choice.rotated.push(cluster);
-        const text = (isKept ? keptText : rotatedText)(name, cluster);
-        choice.warnings.push(
-          warning("B-secret-version", [[`${tier}-cluster`, cluster]], { ...text, about: [name] }),
-        );
+        choice.warnings.push(say(isKept ? "secret-kept" : "secret-rotated", tier, cluster, name));
       }
     choice.secrets.push(...[...ids.values()].map((id) => ({ cluster, id })));
   }
   return choice;
 }
-
-const keptText = (name: string, cluster: string): RefusalText => ({
-  message: `Secret ${name} has a new value, but ${cluster} keeps the deployed one`,
-  reason: "Neither an undo nor a change to another cluster deploys a new value.",
-  cure: `When the device or service has the new value, apply the fleet file with --only ${cluster}, or without changes.`,
-});
-
-const rotatedText = (name: string, cluster: string): RefusalText => ({
-  message: `This plan changes the value of secret ${name} in ${cluster}`,
-  reason:
-    "Fencing, resources, probes and hooks that use it fail unless their device or service has the same value.",
-  cure: "Change the password in the device or service before you apply this plan.",
-});

@@ -1,5 +1,6 @@
 /** A node's own address cannot be a group address (R5), and an address that Pacemaker adds cannot be a heartbeat address. */
 import { describe, expect, it } from "vitest";
+import { render } from "../fleet/index.ts";
 import { checkPlacement, planFleet } from "./index.ts";
 import { type Change, changedFleet, nodeOf, pairOf } from "./testing/mscs-change.ts";
 import { sampleIntent, sampleInventory } from "./testing/sample.ts";
@@ -54,7 +55,11 @@ describe("before the first plan", () => {
     ],
   ])("a group address on a node of its pair, where %s: %j", (_, rules, change) => {
     const { intent, inventory } = changedFleet(change);
-    expect(checkPlacement(intent, inventory).map(({ rule }) => rule)).toEqual(rules);
+    expect(
+      checkPlacement(intent, inventory)
+        .map(render)
+        .map(({ rule }) => rule),
+    ).toEqual(rules);
   });
 });
 

@@ -1,6 +1,6 @@
 /** A database that doesn't wait for fencing: what the planner accepts, and what the witness gets. */
 import { expect, it } from "vitest";
-import { pairsWithTerms } from "../fleet/index.ts";
+import { pairsWithTerms, render } from "../fleet/index.ts";
 import type { MscsResource } from "../mscs/index.ts";
 import { replicatedPostgresql } from "../mscs/resources/replicated-postgresql.ts";
 import { sampleCommon } from "../mscs/testing/sample.ts";
@@ -26,7 +26,7 @@ it.each([
   ["beside a service", [database(false), service], [expect.stringContaining("the group also has app")]],
 ])("judges a database %s in a pair without fencing", (_, resources, messages) => {
   const { intent } = unfencedFleet(resources);
-  const refusals = [...checkProtection(intent), ...checkWitnessTerms(intent)];
+  const refusals = [...checkProtection(intent), ...checkWitnessTerms(intent)].map(render);
   expect(refusals.map(({ message }) => message)).toEqual(messages);
 });
 

@@ -3,13 +3,12 @@
  * admin or another program can change them.
  */
 import {
+  addressOwner,
   canonicalAddress,
+  type Message,
   type Refusal,
-  r2SameMachine,
-  r3BothDaemons,
-  r4AddressIsVip,
-  r5AddressTaken,
-  strayAddressFix,
+  render,
+  wallRefusal,
 } from "@bulkhead/core/fleet";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import { createProblem, type Problem, type ProblemCode, wallKey } from "@bulkhead/core/problems";
@@ -26,8 +25,8 @@ export interface ObservedNode {
 /** Returns all violations in the nodes' inventories. */
 export function findViolations(nodes: readonly ObservedNode[]): Refusal[] {
   return [
-    ...nodes.flatMap(serviceViolations),
-    ...nodes.flatMap(addressViolations),
+    ...nodes.flatMap(serviceViolations).map(render),
+    ...nodes.flatMap(addressViolations).map(render),
     ...machineViolations(nodes),
   ];
 }
@@ -49,18 +48,17 @@ export function wallProblem(violation: Refusal): Problem {
   return createProblem(code, { kind: "wall", name: "wall" }, details);
 }
 
-function serviceViolations({ name, policy, inventory }: ObservedNode): Refusal[] {
+function serviceViolations({ name, policy, inventory }: ObservedNode): Message<Refusal>[] {
   const seen = new Set(inventory.servicesSeen);
   const service = policy?.service;
   if ((service === "wlbs" || (service !== "mscs" && seen.has("wlbs"))) && seen.has("mscs")) {
-    return [r3BothDaemons({ node: name, service: "wlbs", seen: "mscs" })];
+    return [wallRefusal("both-daemons", name, "wlbs", "mscs")];
   }
-  if (service === "mscs" && seen.has("wlbs"))
-    return [r3BothDaemons({ node: name, service: "mscs", seen: "wlbs" })];
+  if (service === "mscs" && seen.has("wlbs")) return [wallRefusal("both-daemons", name, "mscs", "wlbs")];
   return [];
 }
 
-function addressViolations({ name, policy, inventory }: ObservedNode): Refusal[] {
+function addressViolations({ name, policy, inventory }: ObservedNode): Message<Refusal>[] {
   if (!policy || policy.service === "none") return [];
   const held = new Set(inventory.addresses.flatMap(({ address }) => canonicalAddress(address) ?? []));
   if (policy.service !== "wlbs") {
@@ -71,23 +69,22 @@ function addressViolations({ name, policy, inventory }: ObservedNode): Refusal[]
     .map(({ address, owner }) => heldByHost(address, owner, name));
 }
 
-function heldByMember(vip: { address: string; cluster: string }, node: string): Refusal {
-  const refusal = r4AddressIsVip({ address: vip.address, owner: `node ${node}`, cluster: vip.cluster });
-  return {
-    ...refusal,
-    objects: [...refusal.objects, { kind: "node", name: node }],
-    cure: strayAddressFix(vip.address, node),
-  };
+function heldByMember(
+  { address, cluster }: { address: string; cluster: string },
+  node: string,
+): Message<Refusal> {
+  const conflict = wallRefusal("address-is-vip", address, addressOwner("node", node), cluster);
+  return wallRefusal("stray-address", conflict, address, node);
 }
 
-/** The fix is on the machine, not in the fleet file. The node is listed among the objects so that the console's map can point to it. */
-function heldByHost(address: string, owner: string, node: string): Refusal {
-  const refusal = r5AddressTaken({ address, owner, otherOwner: `WLBS host ${node}` });
-  return {
-    ...refusal,
-    objects: [...refusal.objects, { kind: "node", name: node }],
-    cure: strayAddressFix(address, node),
-  };
+function heldByHost(address: string, owner: string, node: string): Message<Refusal> {
+  const conflict = wallRefusal(
+    "address-taken",
+    address,
+    addressOwner("listed", owner),
+    addressOwner("host", node),
+  );
+  return wallRefusal("stray-address", conflict, address, node);
 }
 
 /** The violation is filed under the node whose machine ID has changed: its report must not raise an alert on another node. */
@@ -102,6 +99,6 @@ function machineViolations(nodes: readonly ObservedNode[]): Refusal[] {
     }
     const [original, copy] = isChanged(node) ? [other, node] : [node, other];
     const objects = [original, copy].filter(isChanged).map(({ name }) => ({ kind: "node" as const, name }));
-    return [{ ...r2SameMachine({ node: original.name, otherNode: copy.name }), objects }];
+    return [{ ...render(wallRefusal("same-machine", original.name, copy.name)), objects }];
   });
 }

@@ -1,5 +1,6 @@
 /** Compiles an MSCS group to a Pacemaker group and its ordering, location and anti-affinity constraints. */
 
+import { render } from "../../fleet/index.ts";
 import { isSequenceSufficient, orderByDependency } from "../resources/dependencies.ts";
 import { isCloned } from "../resources/runs.ts";
 import { sharesBeforeAddresses } from "../resources/share-order.ts";
@@ -202,7 +203,7 @@ export function startSequence(group: MscsGroup, revision = latestRevision): Mscs
     ...resources.filter((resource) => !isCritical(resource)),
   ];
   const { ordered, refusals } = orderByDependency(group.name, criticalFirst);
-  if (refusals[0] !== undefined) throw new Error(refusals[0].message);
+  if (refusals[0] !== undefined) throw new Error(render(refusals[0]).message);
   return ordered;
 }
 

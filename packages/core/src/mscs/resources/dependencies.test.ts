@@ -1,6 +1,7 @@
 /** Start order and its refusals (R26). */
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { render } from "../../fleet/index.ts";
 import { dependenciesOf, isSequenceSufficient, orderByDependency } from "./dependencies.ts";
 
 const resource = (name: string, ...dependsOn: string[]) => ({ name, dependsOn });
@@ -19,8 +20,8 @@ it("starts dependencies first and keeps the file's order otherwise", () => {
 it("refuses a dependency outside the group, naming all three", () => {
   const { ordered, refusals } = orderByDependency("sql", [resource("db", "disk")]);
   expect(ordered).toEqual([]);
-  expect(refusals[0]).toMatchObject({ rule: "R26", severity: "error" });
-  expect(refusals[0]?.message).toBe(
+  expect(refusals.map(render)[0]).toMatchObject({ rule: "R26", severity: "error" });
+  expect(refusals.map(render)[0]?.message).toBe(
     "Resource db of group sql depends on disk, which is not a resource of that group",
   );
 });
@@ -32,11 +33,11 @@ it("lists only the resources in the cycle", () => {
     resource("b", "c"),
     resource("c", "a"),
   ]);
-  expect(refusals[0]?.message).toContain("a -> b -> c -> a");
+  expect(refusals.map(render)[0]?.message).toContain("a -> b -> c -> a");
 });
 
 it("refuses a resource that depends on itself", () => {
-  expect(orderByDependency("sql", [resource("a", "a")]).refusals[0]?.message).toContain("a -> a");
+  expect(orderByDependency("sql", [resource("a", "a")]).refusals.map(render)[0]?.message).toContain("a -> a");
 });
 
 it("keeps every dependency before its dependent in any acyclic graph", () => {

@@ -3,7 +3,13 @@
  * within one group; they start first and stop last. A Pacemaker group is a sequence, so the resources are
  * sorted topologically.
  */
-import type { Refusal } from "../../fleet/index.ts";
+import {
+  createRefusal,
+  defineMessages,
+  type Message,
+  type Objects,
+  type Refusal,
+} from "../../fleet/index.ts";
 
 /** The fields of a resource that the sort needs. */
 interface Dependent {
@@ -14,12 +20,31 @@ interface Dependent {
 export interface DependencyOrder<R> {
   /** In start order. Independent resources keep their order from the file. Empty if there are refusals. */
   ordered: R[];
-  refusals: Refusal[];
+  refusals: Message<Refusal>[];
 }
 
-/**
- * Sorts dependencies first. Refuses (R26) an unknown name, a resource that depends on itself, and a cycle.
- */
+function objectsOf(group: string, resources: readonly string[]): Objects {
+  return [["group", group], ...resources.map((name): Objects[number] => ["resource", name])];
+}
+
+const say = defineMessages({
+  "unknown-dependency": (group: string, resource: string, missing: string) =>
+    createRefusal("R26", objectsOf(group, [resource]), {
+      about: [missing],
+      message: `Resource ${resource} of group ${group} depends on ${missing}, which is not a resource of that group`,
+      reason:
+        "A group moves as a unit, so a resource can only depend on resources in the same group (KB 171791).",
+      cure: `Add a resource ${missing} to group ${group}, or remove ${missing} from dependsOn of ${resource}.`,
+    }),
+  "dependency-cycle": (group: string, cycle: readonly string[]) =>
+    createRefusal("R26", objectsOf(group, cycle), {
+      message: `The resources of group ${group} have a circular dependency: ${[...cycle, cycle[0]].join(" -> ")}`,
+      reason: "Dependencies start first, so none of these could ever be started (KB 171791).",
+      cure: "Remove one of these dependencies.",
+    }),
+});
+
+/** Sorts dependencies first. Refuses (R26) an unknown name, a resource that depends on itself, and a cycle. */
 export function orderByDependency<R extends Dependent>(
   group: string,
   resources: readonly R[],
@@ -31,7 +56,8 @@ export function orderByDependency<R extends Dependent>(
   let waiting = [...resources];
   while (waiting.length > 0) {
     const next = waiting.find((resource) => resource.dependsOn.every((name) => started.has(name)));
-    if (next === undefined) return { ordered: [], refusals: [cycleRefusal(group, cycleAmong(waiting))] };
+    if (next === undefined)
+      return { ordered: [], refusals: [say("dependency-cycle", group, cycleAmong(waiting))] };
     ordered.push(next);
     started.add(next.name);
     waiting = waiting.filter((resource) => resource !== next);
@@ -45,12 +71,12 @@ export function findCycle(items: readonly Dependent[]): string[] {
   return waiting.length === items.length ? cycleAmong(waiting) : findCycle(waiting);
 }
 
-function unknownDependencies(group: string, resources: readonly Dependent[]): Refusal[] {
+function unknownDependencies(group: string, resources: readonly Dependent[]): Message<Refusal>[] {
   const known = new Set(resources.map((resource) => resource.name));
   return resources.flatMap((resource) =>
     resource.dependsOn
       .filter((name) => !known.has(name))
-      .map((name) => unknownRefusal(group, resource.name, name)),
+      .map((name) => say("unknown-dependency", group, resource.name, name)),
   );
 }
 
@@ -67,34 +93,6 @@ function cycleAmong(waiting: readonly Dependent[]): string[] {
     at = byName.get(at)?.dependsOn.find((name) => byName.has(name));
   }
   return at === undefined ? path : path.slice(path.indexOf(at));
-}
-
-function unknownRefusal(group: string, resource: string, missing: string): Refusal {
-  return {
-    rule: "R26",
-    severity: "error",
-    objects: [
-      { kind: "group", name: group },
-      { kind: "resource", name: resource },
-    ],
-    about: [missing],
-    message: `Resource ${resource} of group ${group} depends on ${missing}, which is not a resource of that group`,
-    reason:
-      "A group moves as a unit, so a resource can only depend on resources in the same group (KB 171791).",
-    cure: `Add a resource ${missing} to group ${group}, or remove ${missing} from dependsOn of ${resource}.`,
-  };
-}
-
-function cycleRefusal(group: string, cycle: readonly string[]): Refusal {
-  const loop = [...cycle, cycle[0] ?? ""].join(" -> ");
-  return {
-    rule: "R26",
-    severity: "error",
-    objects: [{ kind: "group", name: group }, ...cycle.map((name) => ({ kind: "resource" as const, name }))],
-    message: `The resources of group ${group} have a circular dependency: ${loop}`,
-    reason: "Dependencies start first, so none of these could ever be started (KB 171791).",
-    cure: "Remove one of these dependencies.",
-  };
 }
 
 /** The transitive dependencies of each resource. Expects the resources in start order. */

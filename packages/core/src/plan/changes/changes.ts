@@ -1,9 +1,16 @@
 /** Finds what a plan changes on each node. */
-import { getOwn, isSameJson, pairsWithTerms, servedPairs, type WitnessPolicy } from "../../fleet/index.ts";
+import {
+  getOwn,
+  isSameJson,
+  pairsWithTerms,
+  render,
+  servedPairs,
+  type WitnessPolicy,
+} from "../../fleet/index.ts";
 import type { WlbsPolicy } from "../../wlbs/index.ts";
 import type { Policies } from "../clusters.ts";
 import type { NodeChange, NodePolicy } from "../types.ts";
-import { type Change, change, changeText } from "./change.ts";
+import { type Change, change } from "./change.ts";
 import { mscsChanges } from "./mscs-changes.ts";
 import { wlbsChanges } from "./wlbs-changes.ts";
 
@@ -34,18 +41,17 @@ export function hasSameService(
 function cachedDescriber(): (before: NodePolicy | undefined, after: NodePolicy) => string[] {
   const known = new Map<WlbsPolicy, { before: WlbsPolicy; lines: string[] }>();
   return (before, after) => {
-    if (before?.service !== "wlbs" || after.service !== "wlbs")
-      return nodeChanges(before, after).map(changeText);
+    if (before?.service !== "wlbs" || after.service !== "wlbs") return nodeChanges(before, after).map(render);
     const found = known.get(after.wlbs);
     if (found?.before === before.wlbs) return found.lines;
-    const lines = nodeChanges(before, after).map(changeText);
+    const lines = nodeChanges(before, after).map(render);
     known.set(after.wlbs, { before: before.wlbs, lines });
     return lines;
   };
 }
 
 function nodeChanges(before: NodePolicy | undefined, after: NodePolicy): Change[] {
-  if (before?.service !== after.service) return [change("role", { before, after })];
+  if (before?.service !== after.service) return [change("role", before, after)];
   const changes = serviceChanges(before, after);
   // If no field differs, only the wall's address lists have changed.
   return changes.length > 0 ? changes : [change("wall")];
@@ -62,8 +68,8 @@ function serviceChanges(before: NodePolicy, after: NodePolicy): Change[] {
 function witnessChanges(before: WitnessPolicy, after: WitnessPolicy): Change[] {
   const served = (witness: WitnessPolicy): string[] => servedPairs(witness).map(({ cluster }) => cluster);
   const compared = (kind: "terms" | "pair", old: string[], present: string[]): Change[] => [
-    ...present.flatMap((name) => (old.includes(name) ? [] : change(`${kind}-added`, { name }))),
-    ...old.flatMap((name) => (present.includes(name) ? [] : change(`${kind}-removed`, { name }))),
+    ...present.flatMap((name) => (old.includes(name) ? [] : change(`${kind}-added`, name))),
+    ...old.flatMap((name) => (present.includes(name) ? [] : change(`${kind}-removed`, name))),
   ];
   return [
     ...compared("terms", pairsWithTerms(before), pairsWithTerms(after)),

@@ -9,16 +9,16 @@ import {
   type MscsPolicy,
   watchdogOf,
 } from "../../mscs/index.ts";
-import { type Change, change, placed, valueChange } from "./change.ts";
+import { type Change, change, valueChange } from "./change.ts";
 import { changedFields } from "./compare.ts";
 
 export function fencingChanges(before: Fencing | null, after: Fencing | null, isNeeded = true): Change[] {
-  if (after === null) return before === null ? [] : [change("fencing-removed", { isNeeded })];
+  if (after === null) return before === null ? [] : [change("fencing-removed", isNeeded)];
   if (before === null) return [change("fencing-added", after)];
   const [old, present] = [fenceDevicesOf(before), fenceDevicesOf(after)];
   return [
     ...present.flatMap((device, index) => deviceChanges(old[index], device, index)),
-    ...old.slice(present.length).map((device) => change("device-removed", device)),
+    ...old.slice(present.length).map((device) => change("device-removed", device.agent)),
     ...watchdogChanges(before, after),
   ];
 }
@@ -39,15 +39,16 @@ function watchdogChanges(before: Fencing, after: Fencing): Change[] {
 }
 
 function deviceChanges(before: FenceDevice | undefined, after: FenceDevice, index: number): Change[] {
-  if (before === undefined) return [change("device-added", after)];
+  if (before === undefined) return [change("device-added", after.agent)];
   const [old, present] = [parametersOf(before), parametersOf(after)];
   const text = (values: Map<string, string>, name: string) => valueText(values.get(name) ?? null);
-  return placed({ fallback: index }, [
+  const changes = [
     ...changedFields(onlyFields(fenceDeviceFields, "agent"), before, after),
     ...[...new Set([...old.keys(), ...present.keys()])].flatMap((name) =>
       valueChange(`value of fence parameter ${name}`, text(old, name), text(present, name)),
     ),
-  ]);
+  ];
+  return index === 0 ? changes : changes.map((one) => change("in-fallback", index, one));
 }
 
 function parametersOf({ parameters, nodes }: FenceDevice): Map<string, string> {

@@ -1,12 +1,12 @@
 /** The sentences that an admin reads before applying a change to a pair. */
 import { describe, expect, it } from "vitest";
+import { render } from "../../fleet/index.ts";
 import type { MscsGroup, MscsPolicy } from "../../mscs/index.ts";
 import { sampleCommon, sampleGroup, samplePair } from "../../mscs/testing/sample.ts";
-import { changeText } from "./change.ts";
 import { mscsChanges } from "./mscs-changes.ts";
 
 const changed = (after: Partial<MscsPolicy>, before: Partial<MscsPolicy> = {}) =>
-  mscsChanges(samplePair(before), samplePair(after)).map(changeText);
+  mscsChanges(samplePair(before), samplePair(after)).map(render);
 const ofGroup = (after: Partial<MscsGroup>) => changed({ groups: [sampleGroup(after)] });
 
 describe("mscsChanges", () => {

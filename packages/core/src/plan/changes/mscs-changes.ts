@@ -12,7 +12,7 @@ import {
   resourceType,
   runsOf,
 } from "../../mscs/index.ts";
-import { type Change, change, networkText, placed, valueChange } from "./change.ts";
+import { type Change, change, inService, networkText, ownedBy, valueChange } from "./change.ts";
 import { changedFields, missingFrom, withFormer } from "./compare.ts";
 import { fencingChanges, fencingPause } from "./fencing-changes.ts";
 
@@ -25,12 +25,10 @@ export function mscsChanges(before: MscsPolicy, after: MscsPolicy): Change[] {
     ...fencingChanges(before.fencing, after.fencing, needsFencing(after.groups)),
     ...fencingPause(before, after),
     ...withFormer(before.groups, after.groups, "name").flatMap(([old, group]) =>
-      old
-        ? placed({ service: idOf(group) }, groupChanges(old, group))
-        : change("group-added", { id: idOf(group), group }),
+      old ? inService(idOf(group), groupChanges(old, group)) : change("group-added", idOf(group), group),
     ),
     ...missingFrom(after.groups, before.groups, "name").map((group) =>
-      change("group-removed", { id: idOf(group), group }),
+      change("group-removed", idOf(group), group),
     ),
   ];
 }
@@ -41,19 +39,19 @@ function pairChanges(before: MscsPolicy, after: MscsPolicy): Change[] {
     ...(before.engine === after.engine ? [] : [change(`engine-${after.engine}`)]),
     ...witnessChanges(before.witness, after.witness),
     ...withFormer(before.nodes, after.nodes, "node").flatMap(([old, node]) => {
-      if (!old) return change("node-added", node);
-      return placed({ owner: ["node", node.node] }, [
+      if (!old) return change("node-added", node.node);
+      return ownedBy("node", node.node, [
         ...changed("heartbeat address", old.address, node.address),
         ...changed("second heartbeat address", old.secondAddress, node.secondAddress),
       ]);
     }),
-    ...missingFrom(after.nodes, before.nodes, "node").map((node) => change("node-removed", node)),
+    ...missingFrom(after.nodes, before.nodes, "node").map(({ node }) => change("node-removed", node)),
   ];
 }
 
 function witnessChanges(before: MscsPolicy["witness"], after: MscsPolicy["witness"]): Change[] {
-  if (after === null) return before === null ? [] : [change("witness-removed", before)];
-  if (before === null) return [change("witness-added", after)];
+  if (after === null) return before === null ? [] : [change("witness-removed", before.node)];
+  if (before === null) return [change("witness-added", after.node)];
   return [
     ...changed("witness", before.node, after.node),
     ...changed("address of the witness", before.address, after.address),
@@ -64,12 +62,12 @@ function networkChanges({ networks: before }: MscsPolicy, { networks: after }: M
   return [
     ...withFormer(before, after, "name").flatMap(([old, network]) => {
       if (!old) return change("network-added", network);
-      return placed({ owner: ["network", network.name] }, [
+      return ownedBy("network", network.name, [
         ...changed("settings", networkText(old), networkText(network)),
         ...changedFields(policyFields(networkFields, "subnet", "role"), old, network),
       ]);
     }),
-    ...missingFrom(after, before, "name").map((network) => change("network-removed", network)),
+    ...missingFrom(after, before, "name").map(({ name }) => change("network-removed", name)),
   ];
 }
 
@@ -88,11 +86,11 @@ function groupChanges(before: MscsGroup, after: MscsGroup): Change[] {
 
 function resourceChanges(before: MscsResource, after: MscsResource): Change[] {
   const { name, type } = after;
-  if (before.type !== type) return [change("resource-retyped", { before, after })];
+  if (before.type !== type) return [change("resource-retyped", before, after)];
   const fields = [...resourceType(type).fields, ...policyFields(resourceFields, "restart", "retryAfterS")];
-  return placed({ owner: ["resource", name] }, [
+  return ownedBy("resource", name, [
     ...changedFields(fields, before, after),
-    ...(runsOf(before) === runsOf(after) ? [] : [change("resource-restarts", after)]),
+    ...(runsOf(before) === runsOf(after) ? [] : [change("resource-restarts", name)]),
     ...(before.type === "ipAddress" && after.type === "ipAddress"
       ? changed("prefix length", before.prefixLength, after.prefixLength)
       : []),

@@ -3,164 +3,138 @@
  * and the admin must confirm them by name.
  */
 
-import { formatList, serviceId } from "../../fleet/index.ts";
+import { defineMessages, formatList, type Message, type ObjectRef, serviceId } from "../../fleet/index.ts";
 import type { MscsGroup, MscsPolicy } from "../../mscs/index.ts";
-import type { Vip, WlbsPolicy } from "../../wlbs/index.ts";
+import type { PortRule, Vip, WlbsPolicy } from "../../wlbs/index.ts";
 import { clustersOf, type Policies, pairsOf } from "../clusters.ts";
 import type { Removal } from "../types.ts";
 import { missingFrom } from "./compare.ts";
 import { isCovered } from "./port-coverage.ts";
 import { portsText } from "./rule-text.ts";
 
+const removal = (
+  cluster: string,
+  [kind, name]: [ObjectRef["kind"], string],
+  words: Pick<Removal, "what" | "text">,
+): Removal => ({ object: { kind, name }, cluster, ...words });
+
+const say = defineMessages({
+  /** `lost` are the virtual IPs that no other cluster gets, and `heirs` the clusters that get the others. */
+  cluster: ({ cluster, vips, hosts }: WlbsPolicy, lost: Vip[], heirs: string[]) => {
+    const what = `WLBS cluster ${cluster}`;
+    const nodes = hosts.map(({ node }) => node);
+    const then =
+      lost.length > 0
+        ? `${withVerb(nodes, "stop")} serving ${addresses(lost)}`
+        : `${formatList(heirs)} takes over ${addresses(vips)}`;
+    return removal(cluster, ["wlbs-cluster", cluster], {
+      what,
+      text: `${what} is not in this file: ${then}`,
+    });
+  },
+  pair: ({ cluster, engine, groups, nodes }: MscsPolicy) => {
+    const what = `pair ${cluster}`;
+    const nodeNames = formatList(nodes.map(({ node }) => node));
+    const names = groups.map(({ name }) => serviceId(cluster, name));
+    const stopped =
+      names.length === 0
+        ? "Pacemaker stops"
+        : `its ${names.length === 1 ? "group" : "groups"} ${withVerb(names, "stop")}`;
+    const then =
+      engine === "adopted"
+        ? `Bulkhead stops managing it, and its services keep running on ${nodeNames}`
+        : `${stopped} on ${nodeNames}`;
+    return removal(cluster, ["mscs-cluster", cluster], {
+      what,
+      text: `${what} is not in this file: ${then}`,
+    });
+  },
+  host: (cluster: string, node: string) =>
+    removal(cluster, ["wlbs-host", node], {
+      what: `host ${node} of ${cluster}`,
+      text: `host ${node} leaves WLBS cluster ${cluster}: its connections are closed`,
+    }),
+  vip: (cluster: string, { address }: Vip, heir: string | null) =>
+    removal(cluster, ["address", address], {
+      what: `virtual IP ${address}`,
+      text: `virtual IP ${address} leaves WLBS cluster ${cluster}: ${heir === null ? "it becomes unreachable" : `it moves to ${heir}, and its connections are closed`}`,
+    }),
+  rule: (cluster: string, rule: PortRule, isBlocked: boolean) =>
+    removal(cluster, ["port-rule", rule.name], {
+      what: `port rule ${serviceId(cluster, rule.name)}`,
+      text: `port rule ${serviceId(cluster, rule.name)} no longer applies: ${portsText(rule)} ${isBlocked ? "is blocked" : "goes only to the default host"}`,
+    }),
+  node: (cluster: string, node: string) =>
+    removal(cluster, ["node", node], {
+      what: `node ${node} of pair ${cluster}`,
+      text: `node ${node} leaves pair ${cluster}: the groups that run on it stop there`,
+    }),
+  group: (cluster: string, { name, resources }: MscsGroup) => {
+    const what = `group ${serviceId(cluster, name)}`;
+    const names = resources.map((resource) => resource.name);
+    const then = names.length === 0 ? "it was empty" : withVerb(names, "stop");
+    return removal(cluster, ["group", name], { what, text: `${what} is not in this file: ${then}` });
+  },
+  resource: (cluster: string, group: string, name: string) =>
+    removal(cluster, ["resource", name], {
+      what: `resource ${name} of ${serviceId(cluster, group)}`,
+      text: `resource ${name} of ${serviceId(cluster, group)} is not in this file and stops`,
+    }),
+});
+
 /** Lists whole clusters and pairs first. The parts of a removed cluster are not listed separately. */
-export function removalsBetween(before: Policies, after: Policies): Removal[] {
+export function removalsBetween(before: Policies, after: Policies): Message<Removal>[] {
   const [fronts, newFronts] = [clustersOf(before), clustersOf(after)];
   const [pairs, newPairs] = [pairsOf(before), pairsOf(after)];
-  const gone = [
-    ...[...fronts.values()].flatMap((old) =>
-      newFronts.has(old.cluster) ? [] : [clusterRemoval(old, newFronts)],
-    ),
-    ...[...pairs.values()].flatMap((old) => (newPairs.has(old.cluster) ? [] : [pairRemoval(old)])),
+  return [
+    ...[...fronts].flatMap(([name, old]) => (newFronts.has(name) ? [] : removedCluster(old, newFronts))),
+    ...[...pairs].flatMap(([name, old]) => (newPairs.has(name) ? [] : say("pair", old))),
+    ...[...fronts.values()].flatMap((old) => removedFromCluster(old, newFronts)),
+    ...[...pairs].flatMap(([name, old]) => removedFromPair(old, newPairs.get(name))),
   ];
-  const parts = [
-    ...matched(fronts, newFronts).flatMap(([old, present]) => [
-      ...removedHosts(old, present),
-      ...removedVips(old, present, newFronts),
-      ...removedRules(old, present),
-    ]),
-    ...matched(pairs, newPairs).flatMap(([old, present]) => [
-      ...removedNodes(old, present),
-      ...removedGroups(old, present),
-    ]),
-  ];
-  return [...gone, ...parts];
 }
 
-type ByName<T> = ReadonlyMap<string, T>;
+type Clusters = ReadonlyMap<string, WlbsPolicy>;
 
-function matched<T>(before: ByName<T>, after: ByName<T>): [T, T][] {
-  return [...before].flatMap(([name, old]): [T, T][] => {
-    const present = after.get(name);
-    return present === undefined ? [] : [[old, present]];
-  });
+function removedCluster(old: WlbsPolicy, clusters: Clusters): Message<Removal> {
+  const lost = old.vips.filter((vip) => ownerOf(vip, clusters) === null);
+  return say("cluster", old, lost, [...new Set(old.vips.flatMap((vip) => ownerOf(vip, clusters) ?? []))]);
 }
 
-function clusterRemoval({ cluster, vips, hosts }: WlbsPolicy, present: ByName<WlbsPolicy>): Removal {
-  const what = `WLBS cluster ${cluster}`;
-  const lost = vips.filter((vip) => ownerOf(vip, present) === null);
-  const newOwners = new Set(vips.map((vip) => ownerOf(vip, present)).filter((heir) => heir !== null));
-  const then =
-    lost.length > 0
-      ? `${withVerb(
-          hosts.map(({ node }) => node),
-          "stop",
-        )} serving ${addresses(lost)}`
-      : `${formatList([...newOwners])} takes over ${addresses(vips)}`;
-  return {
-    object: { kind: "wlbs-cluster", name: cluster },
-    cluster,
-    what,
-    text: `${what} is not in this file: ${then}`,
-  };
-}
-
-/** An adopted pair keeps running without Bulkhead. */
-function pairRemoval({ cluster, engine, groups, nodes }: MscsPolicy): Removal {
-  const what = `pair ${cluster}`;
-  const nodeNames = formatList(nodes.map(({ node }) => node));
-  const names = groups.map(({ name }) => serviceId(cluster, name));
-  const stopped =
-    names.length === 0
-      ? "Pacemaker stops"
-      : `its ${names.length === 1 ? "group" : "groups"} ${withVerb(names, "stop")}`;
-  const then =
-    engine === "adopted"
-      ? `Bulkhead stops managing it, and its services keep running on ${nodeNames}`
-      : `${stopped} on ${nodeNames}`;
-  return {
-    object: { kind: "mscs-cluster", name: cluster },
-    cluster,
-    what,
-    text: `${what} is not in this file: ${then}`,
-  };
-}
-
-function removedHosts({ cluster, hosts }: WlbsPolicy, present: WlbsPolicy): Removal[] {
-  return missingFrom(present.hosts, hosts, "node").map(({ node }) => ({
-    object: { kind: "wlbs-host", name: node },
-    cluster,
-    what: `host ${node} of ${cluster}`,
-    text: `host ${node} leaves WLBS cluster ${cluster}: its connections are closed`,
-  }));
-}
-
-function removedVips({ cluster, vips }: WlbsPolicy, present: WlbsPolicy, all: ByName<WlbsPolicy>): Removal[] {
-  return missingFrom(present.vips, vips, "address").map((vip) => {
-    const newOwner = ownerOf(vip, all);
-    const then =
-      newOwner === null
-        ? "it becomes unreachable"
-        : `it moves to ${newOwner}, and its connections are closed`;
-    return {
-      object: { kind: "address", name: vip.address },
-      cluster,
-      what: `virtual IP ${vip.address}`,
-      text: `virtual IP ${vip.address} leaves WLBS cluster ${cluster}: ${then}`,
-    };
-  });
-}
-
-/** A rule counts as removed when the active rules no longer cover its ports, regardless of their names. */
-function removedRules({ cluster, rules }: WlbsPolicy, present: WlbsPolicy): Removal[] {
+function removedFromCluster(
+  { cluster, hosts, vips, rules }: WlbsPolicy,
+  clusters: Clusters,
+): Message<Removal>[] {
+  const present = clusters.get(cluster);
+  if (!present) return [];
   const serving = present.rules.filter(({ mode }) => mode !== "disabled");
-  return rules
-    .filter((rule) => rule.mode !== "disabled" && !isCovered(rule, serving, present.vips))
-    .map((rule) => {
-      const isBlocked = isCovered(rule, present.rules, present.vips);
-      const then = isBlocked ? "is blocked" : "goes only to the default host";
-      return {
-        object: { kind: "port-rule", name: rule.name },
-        cluster,
-        what: `port rule ${serviceId(cluster, rule.name)}`,
-        text: `port rule ${serviceId(cluster, rule.name)} no longer applies: ${portsText(rule)} ${then}`,
-      };
-    });
+  return [
+    ...missingFrom(present.hosts, hosts, "node").map(({ node }) => say("host", cluster, node)),
+    ...missingFrom(present.vips, vips, "address").map((vip) =>
+      say("vip", cluster, vip, ownerOf(vip, clusters)),
+    ),
+    // A rule counts as removed when the active rules no longer cover its ports, regardless of their names.
+    ...rules
+      .filter((rule) => rule.mode !== "disabled" && !isCovered(rule, serving, present.vips))
+      .map((rule) => say("rule", cluster, rule, isCovered(rule, present.rules, present.vips))),
+  ];
 }
 
-function removedNodes({ cluster, nodes }: MscsPolicy, present: MscsPolicy): Removal[] {
-  return missingFrom(present.nodes, nodes, "node").map(({ node }) => ({
-    object: { kind: "node", name: node },
-    cluster,
-    what: `node ${node} of pair ${cluster}`,
-    text: `node ${node} leaves pair ${cluster}: the groups that run on it stop there`,
-  }));
-}
-
-function removedGroups({ cluster, groups }: MscsPolicy, present: MscsPolicy): Removal[] {
-  return groups.flatMap((group) => {
-    const now = present.groups.find(({ name }) => name === group.name);
-    return now === undefined ? [groupRemoval(cluster, group)] : removedResources(cluster, group, now);
-  });
-}
-
-function groupRemoval(cluster: string, { name, resources }: MscsGroup): Removal {
-  const what = `group ${serviceId(cluster, name)}`;
-  const names = resources.map((resource) => resource.name);
-  const then = names.length === 0 ? "it was empty" : withVerb(names, "stop");
-  return { object: { kind: "group", name }, cluster, what, text: `${what} is not in this file: ${then}` };
-}
-
-function removedResources(cluster: string, { name, resources }: MscsGroup, present: MscsGroup): Removal[] {
-  return missingFrom(present.resources, resources, "name").map((resource) => ({
-    object: { kind: "resource", name: resource.name },
-    cluster,
-    what: `resource ${resource.name} of ${serviceId(cluster, name)}`,
-    text: `resource ${resource.name} of ${serviceId(cluster, name)} is not in this file and stops`,
-  }));
+function removedFromPair({ cluster, nodes, groups }: MscsPolicy, present?: MscsPolicy): Message<Removal>[] {
+  if (!present) return [];
+  return [
+    ...missingFrom(present.nodes, nodes, "node").map(({ node }) => say("node", cluster, node)),
+    ...groups.flatMap((group) => {
+      const now = present.groups.find(({ name }) => name === group.name);
+      if (!now) return say("group", cluster, group);
+      const removed = missingFrom(now.resources, group.resources, "name");
+      return removed.map(({ name }) => say("resource", cluster, group.name, name));
+    }),
+  ];
 }
 
 /** The cluster that has this virtual IP, or null. */
-function ownerOf({ address }: Vip, clusters: ByName<WlbsPolicy>): string | null {
+function ownerOf({ address }: Vip, clusters: Clusters): string | null {
   const owner = [...clusters.values()].find(({ vips }) => vips.some((vip) => vip.address === address));
   return owner?.cluster ?? null;
 }

@@ -1,7 +1,7 @@
 /** Finds what a new WLBS policy changes. */
 import { isSameJson, onlyFields, policyFields, serviceId } from "../../fleet/index.ts";
 import { type ClusterHost, clusterFields, hostFields, type Vip, type WlbsPolicy } from "../../wlbs/index.ts";
-import { type Change, change, placed, valueChange } from "./change.ts";
+import { type Change, change, ownedBy, valueChange } from "./change.ts";
 import { changedFields, missingFrom, withFormer } from "./compare.ts";
 import { isCovered } from "./port-coverage.ts";
 import { ruleChanges } from "./wlbs-rule-changes.ts";
@@ -17,10 +17,10 @@ export function wlbsChanges(before: WlbsPolicy, after: WlbsPolicy): Change[] {
       old ? hostChanges(old, host) : change("host-added", host),
     ),
     ...missingFrom(rules, before.rules, "name").map((rule) =>
-      change("rule-removed", { id: serviceId(cluster, rule.name), isCovered: isCovered(rule, rules, vips) }),
+      change("rule-removed", serviceId(cluster, rule.name), isCovered(rule, rules, vips)),
     ),
     ...withFormer(before.rules, rules, "name").flatMap(([old, rule]) =>
-      old ? ruleChanges(old, rule, after) : change("rule-added", { id: serviceId(cluster, rule.name), rule }),
+      old ? ruleChanges(old, rule, after) : change("rule-added", serviceId(cluster, rule.name), rule),
     ),
   ];
 }
@@ -45,7 +45,7 @@ function vipChanges(before: readonly Vip[], after: readonly Vip[]): Change[] {
     ...withFormer(before, after, "address").flatMap(([old, vip]) => {
       if (!old) return change("vip-added", vip);
       const prefix = valueChange("prefix", `/${old.prefixLength}`, `/${vip.prefixLength}`);
-      return placed({ owner: ["vip", vip.address] }, prefix);
+      return ownedBy("vip", vip.address, prefix);
     }),
   ];
   return changes.length > 0 || isSameJson(before, after) ? changes : [change("vips-reordered")];
@@ -53,7 +53,7 @@ function vipChanges(before: readonly Vip[], after: readonly Vip[]): Change[] {
 
 function hostChanges(before: ClusterHost, after: ClusterHost): Change[] {
   const cidr = ({ dedicatedIp, prefixLength }: ClusterHost): string => `${dedicatedIp}/${prefixLength}`;
-  return placed({ owner: ["host", after.node] }, [
+  return ownedBy("host", after.node, [
     ...valueChange("host ID", String(before.hostId), String(after.hostId)),
     ...valueChange("interface", before.interface, after.interface),
     ...valueChange("dedicated IP", cidr(before), cidr(after)),

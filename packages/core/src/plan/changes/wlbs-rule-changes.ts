@@ -2,7 +2,7 @@
 import { isSameJson, onlyFields, policyFields, serviceId, valueText } from "../../fleet/index.ts";
 import { probesOf } from "../../probes/index.ts";
 import { type PortRule, ruleFields, type WlbsPolicy } from "../../wlbs/index.ts";
-import { type Change, change, placed, valueChange } from "./change.ts";
+import { type Change, change, inService, ownedBy, valueChange } from "./change.ts";
 import { changedFields } from "./compare.ts";
 import { hookTexts } from "./rule-text.ts";
 
@@ -15,12 +15,12 @@ export function ruleChanges(before: PortRule, after: PortRule, { cluster, hosts 
     const isOwn = (row: { hostId: number }): boolean => row.hostId === hostId;
     const weight = ({ weights }: PortRule): string => valueText(weights.find(isOwn)?.weight);
     const priority = ({ priorities }: PortRule): string => valueText(priorities.find(isOwn)?.priority);
-    return placed({ owner: ["node", node] }, [
+    return ownedBy("node", node, [
       ...valueChange("weight", weight(before), weight(after)),
       ...valueChange("handling priority", priority(before), priority(after)),
     ]);
   });
-  return placed({ service: serviceId(cluster, after.name) }, [
+  return inService(serviceId(cluster, after.name), [
     ...changedFields(policyFields(ruleFields, "ports", "vip", "probe", "hooks"), before, after),
     ...changedFields(onlyFields(ruleFields, "ports", "vip"), before, after),
     ...shares,

@@ -1,12 +1,13 @@
 /** B-agent: a policy may only use features that the node's agent supports. */
 
 import { namedSecrets, renumbering } from "../../agent-features.ts";
-import { getOwn, type Refusal, type Shape, usedFeatures } from "../../fleet/index.ts";
+import { defineMessages, getOwn, type Shape, usedFeatures } from "../../fleet/index.ts";
 import { linksOf, pairShape, takeoverWithoutFencing, waitsForFencing } from "../../mscs/index.ts";
 import { secretsUsedBy } from "../../secrets/index.ts";
 import { clusterShape } from "../../wlbs/index.ts";
 import type { Policies } from "../clusters.ts";
-import { refusal } from "../refusals.ts";
+import { nodeNamed } from "../intent-queries.ts";
+import { named, type RefusalMessage, refusal } from "../refusals.ts";
 import type { Intent, Inventory } from "../types.ts";
 
 interface RequiredFeature {
@@ -15,12 +16,23 @@ interface RequiredFeature {
   users: string[];
 }
 
-export function checkAgents(intent: Intent, inventory: Inventory): Refusal[] {
+const say = defineMessages({
+  "unsupported-feature": (nodes: string[], feature: string) => {
+    const [agents, does] = nodes.length === 1 ? ["agent", "does"] : ["agents", "do"];
+    return refusal("B-agent", named("node", ...nodes), {
+      message: `The ${agents} on ${nodes.join(", ")} ${does} not support ${feature}`,
+      reason: "An agent rejects a policy that it does not understand and keeps the previous one.",
+      cure: `Update the ${agents} first: run the install command on ${nodes.join(", ")}.`,
+    });
+  },
+});
+
+export function checkAgents(intent: Intent, inventory: Inventory): RefusalMessage[] {
   return checkSupport(requiredFeatures(intent), inventory);
 }
 
 /** Older agents can give a replaced node a new address, but cannot move both nodes to another network. */
-export function checkRenumbering(before: Policies, after: Policies, inventory: Inventory): Refusal[] {
+export function checkRenumbering(before: Policies, after: Policies, inventory: Inventory): RefusalMessage[] {
   const users = Object.keys(after).filter((node) => {
     const [old, now] = [getOwn(before, node), getOwn(after, node)];
     if (old?.service !== "mscs" || now?.service !== "mscs" || now.mscs.engine !== "made") return false;
@@ -33,25 +45,13 @@ export function checkRenumbering(before: Policies, after: Policies, inventory: I
   return checkSupport([{ feature: renumbering, users }], inventory);
 }
 
-function checkSupport(needed: readonly RequiredFeature[], { nodes }: Inventory): Refusal[] {
+function checkSupport(needed: readonly RequiredFeature[], inventory: Inventory): RefusalMessage[] {
   return needed.flatMap(({ feature, users }) => {
     const old = users.filter((name) => {
-      const node = nodes.find((row) => row.name === name);
+      const node = nodeNamed(inventory, name);
       return node !== undefined && !(node.understands ?? []).includes(feature);
     });
-    if (old.length === 0) return [];
-    const isOne = old.length === 1;
-    return [
-      refusal(
-        "B-agent",
-        old.map((name) => ["node", name]),
-        {
-          message: `The ${isOne ? "agent" : "agents"} on ${old.join(", ")} ${isOne ? "does" : "do"} not support ${feature}`,
-          reason: "An agent rejects a policy that it does not understand and keeps the previous one.",
-          cure: `Update the ${isOne ? "agent" : "agents"} first: run the install command on ${old.join(", ")}.`,
-        },
-      ),
-    ];
+    return old.length === 0 ? [] : say("unsupported-feature", old, feature);
   });
 }
 

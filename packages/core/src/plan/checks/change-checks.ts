@@ -1,63 +1,60 @@
 /** Checks that compare the new plan with the previous one: R32, and changes that affect a whole cluster. */
 
 import { cureWith } from "../../fixes/fix.ts";
-import { changedValue, isSameJson, type Refusal } from "../../fleet/index.ts";
+import { changedValue, defineMessages, isSameJson } from "../../fleet/index.ts";
 import { hasUnicastHeartbeats, type WlbsPolicy } from "../../wlbs/index.ts";
 import { clustersOf, type Policies } from "../clusters.ts";
-import { refusal, warning } from "../refusals.ts";
+import { type RefusalMessage, refusal, warning } from "../refusals.ts";
 import type { Inventory } from "../types.ts";
 
+const groupText = (policy: WlbsPolicy) => `${policy.heartbeatGroup} port ${policy.heartbeatPort}`;
+
+const say = defineMessages({
+  converging: (cluster: string) =>
+    refusal("R32", [["wlbs-cluster", cluster]], {
+      message: `Cluster ${cluster} is converging, and this plan changes it`,
+      reason: "A change during convergence restarts it, so all hosts must converge first.",
+      ...cureWith`Wait until "bulkhead wlbs query ${cluster}" shows converged. If it takes long, ${{ kind: "show", what: "heartbeats", name: cluster }} to see which host is holding up the others. In an emergency, override the rule in the console or with --override R32.`,
+    }),
+  "cluster-moves": (old: WlbsPolicy, policy: WlbsPolicy, isGroupChanged: boolean) => {
+    const delivery = [
+      ...changedValue("mode", old.mode, policy.mode),
+      ...changedValue("cluster MAC", old.clusterMac ?? "none", policy.clusterMac ?? "none"),
+    ];
+    const group = isGroupChanged ? changedValue("heartbeat group", groupText(old), groupText(policy)) : [];
+    const reasons = [
+      delivery.length > 0 &&
+        "Clients and routers cache the old MAC until their entries expire, so open connections to the whole cluster may stall. Static entries in switches and routers must be updated too.",
+      isGroupChanged &&
+        "Until every host has the change, hosts in the old and the new heartbeat group cannot see each other, and each side serves all clients.",
+    ];
+    return warning("B-cluster-move", [["wlbs-cluster", policy.cluster]], {
+      message: `This plan moves the whole WLBS cluster ${policy.cluster}: ${[...delivery, ...group].join("; ")}`,
+      reason: reasons.filter(Boolean).join(" "),
+      cure: "Apply it when few clients are connected, or set up a second cluster and move the clients to it.",
+    });
+  },
+});
+
 /** R32: a cluster is not changed while it is converging. Skipped if the inventory has no convergence information. */
-export function checkR32(before: Policies, after: Policies, { converging }: Inventory): Refusal[] {
+export function checkR32(before: Policies, after: Policies, { converging }: Inventory): RefusalMessage[] {
   const was = clustersOf(before);
   const becomes = clustersOf(after);
   return (converging ?? [])
     .filter((cluster) => !isSameJson(was.get(cluster), becomes.get(cluster)))
-    .map((cluster) =>
-      refusal("R32", [["wlbs-cluster", cluster]], {
-        message: `Cluster ${cluster} is converging, and this plan changes it`,
-        reason: "A change during convergence restarts it, so all hosts must converge first.",
-        ...cureWith`Wait until "bulkhead wlbs query ${cluster}" shows converged. If it takes long, ${{ kind: "show", what: "heartbeats", name: cluster }} to see which host is holding up the others. In an emergency, override the rule in the console or with --override R32.`,
-      }),
-    );
+    .map((cluster) => say("converging", cluster));
 }
 
 /** Warns about changes to settings that all hosts, switches and routers must agree on, since hosts get them one at a time. */
-export function checkClusterWideChanges(before: Policies, after: Policies): Refusal[] {
+export function checkClusterWideChanges(before: Policies, after: Policies): RefusalMessage[] {
   const was = clustersOf(before);
   return [...clustersOf(after)].flatMap(([cluster, policy]) => {
     const old = was.get(cluster);
-    return old === undefined ? [] : clusterWideWarnings(cluster, old, policy);
+    if (old === undefined) return [];
+    const differs = (field: keyof WlbsPolicy) => old[field] !== policy[field];
+    const isGroupChanged =
+      ![old, policy].every(hasUnicastHeartbeats) && (differs("heartbeatGroup") || differs("heartbeatPort"));
+    if (!isGroupChanged && !differs("mode") && !differs("clusterMac")) return [];
+    return say("cluster-moves", old, policy, isGroupChanged);
   });
-}
-
-function clusterWideWarnings(cluster: string, old: WlbsPolicy, policy: WlbsPolicy): Refusal[] {
-  const delivery = [
-    ...changedValue("mode", old.mode, policy.mode),
-    ...changedValue("cluster MAC", old.clusterMac ?? "none", policy.clusterMac ?? "none"),
-  ];
-  const place = (from: WlbsPolicy) => `${from.heartbeatGroup} port ${from.heartbeatPort}`;
-  const group = [old, policy].every(hasUnicastHeartbeats)
-    ? []
-    : changedValue("heartbeat group", place(old), place(policy));
-  if (delivery.length === 0 && group.length === 0) return [];
-  const reasons = [
-    ...(delivery.length > 0
-      ? [
-          "Clients and routers cache the old MAC until their entries expire, so open connections to the whole cluster may stall. Static entries in switches and routers must be updated too.",
-        ]
-      : []),
-    ...(group.length > 0
-      ? [
-          "Until every host has the change, hosts in the old and the new heartbeat group cannot see each other, and each side serves all clients.",
-        ]
-      : []),
-  ];
-  return [
-    warning("B-cluster-move", [["wlbs-cluster", cluster]], {
-      message: `This plan moves the whole WLBS cluster ${cluster}: ${[...delivery, ...group].join("; ")}`,
-      reason: reasons.join(" "),
-      cure: "Apply it when few clients are connected, or set up a second cluster and move the clients to it.",
-    }),
-  ];
 }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { render } from "../../fleet/index.ts";
 import { checkPlacement } from "../index.ts";
 import { sampleIntent, sampleInventory } from "../testing/sample.ts";
 import type { Intent, Inventory } from "../types.ts";
@@ -7,7 +8,9 @@ function rulesAfter(change: (intent: Intent, inventory: Inventory) => void): str
   const intent = sampleIntent();
   const inventory = sampleInventory();
   change(intent, inventory);
-  return checkPlacement(intent, inventory).map(({ rule }) => rule);
+  return checkPlacement(intent, inventory)
+    .map(render)
+    .map(({ rule }) => rule);
 }
 
 const web = (intent: Intent) => intent.wlbs.web ?? expect.fail("sample has a cluster web");
@@ -20,13 +23,13 @@ const node = (inventory: Inventory, name: string) =>
 
 describe("checkPlacement", () => {
   it("accepts the sample fleet", () => {
-    expect(checkPlacement(sampleIntent(), sampleInventory())).toEqual([]);
+    expect(checkPlacement(sampleIntent(), sampleInventory()).map(render)).toEqual([]);
   });
 
   it("refuses a node with both services, naming node, cluster and pair (R1)", () => {
     const intent = sampleIntent();
     data(intent).nodes = ["db-1", "web-2"];
-    const [refusal] = checkPlacement(intent, sampleInventory());
+    const [refusal] = checkPlacement(intent, sampleInventory()).map(render);
     expect(refusal).toMatchObject({ rule: "R1", severity: "error" });
     expect(refusal?.objects.map(({ name }) => name)).toEqual(["web-2", "web", "data"]);
     expect(refusal?.reason).toContain("Q223157");
@@ -143,7 +146,7 @@ describe("checkPlacement", () => {
     web(intent).vips.push("10.77.0.50/24");
     data(intent).nodes = ["web-1", "web-2", "web-3"];
     data(intent).witness = "nobody";
-    for (const refusal of checkPlacement(intent, { nodes: [] })) {
+    for (const refusal of checkPlacement(intent, { nodes: [] }).map(render)) {
       for (const text of [refusal.message, refusal.reason, refusal.cure]) expect(text).toMatch(/^\S.{10,}/);
       expect(refusal.message).not.toMatch(/\.$|undefined|null/);
       expect(refusal.objects.length).toBeGreaterThan(0);

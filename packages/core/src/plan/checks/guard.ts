@@ -4,128 +4,94 @@
  */
 import type { Refusal } from "../../fleet/index.ts";
 import { checkNumericNames, checkSameNames } from "../names.ts";
+import type { RefusalMessage } from "../refusals.ts";
 import type { Intent, Inventory } from "../types.ts";
 import { checkAgents } from "./agent-checks.ts";
 import { checkGroupInterfaces, checkHostInterfaces } from "./interface-checks.ts";
-import { checkLimits, checkNames, checkR27, checkR28, checkR29 } from "./mscs-group-checks.ts";
-import { checkGroupLinks, checkLinkedFailback, checkRuns } from "./mscs-link-checks.ts";
-import { checkNetworks, checkR22, checkR23, checkR25 } from "./mscs-network-checks.ts";
-import {
-  checkFenceFallback,
-  checkFencing,
-  checkMirroredDisks,
-  checkProtection,
-  checkR21,
-  checkR24,
-  checkReplication,
-  checkUnfencing,
-  checkWatchdog,
-  checkWitnessTerms,
-} from "./mscs-pair-checks.ts";
-import {
-  checkNames as checkNetworkNames,
-  checkR26,
-  checkRequiredTypes,
-  checkWeakDependencies,
-} from "./mscs-resource-checks.ts";
+import * as groups from "./mscs-group-checks.ts";
+import * as links from "./mscs-link-checks.ts";
+import * as networks from "./mscs-network-checks.ts";
+import * as pairs from "./mscs-pair-checks.ts";
+import * as resources from "./mscs-resource-checks.ts";
 import { checkEnrolled, checkSingleCluster } from "./node-checks.ts";
 import { checkSecrets } from "./secret-checks.ts";
 import { checkOutsideChecks, checkUses } from "./service-checks.ts";
-import { checkR1, checkR2, checkR3, checkR4, checkR5 } from "./wall-checks.ts";
-import { checkDedicatedIps, checkR6, checkR8, checkR15, checkR16, checkR18 } from "./wlbs-host-checks.ts";
-import {
-  checkIgnored,
-  checkProbe,
-  checkProbeText,
-  checkR10,
-  checkR11,
-  checkR12,
-  checkR13,
-  checkR14,
-  checkRuleHosts,
-  checkSplitClients,
-  checkUdpSessions,
-} from "./wlbs-rule-checks.ts";
-import {
-  checkHeartbeatGroups,
-  checkMulticastNeeds,
-  checkR7,
-  checkR9,
-  checkVipSubnet,
-  checkVips,
-} from "./wlbs-vip-checks.ts";
+import * as wall from "./wall-checks.ts";
+import * as hosts from "./wlbs-host-checks.ts";
+import * as rules from "./wlbs-rule-checks.ts";
+import * as vips from "./wlbs-vip-checks.ts";
 
-type Check = (intent: Intent, inventory: Inventory) => Refusal[];
+type Check = (intent: Intent, inventory: Inventory) => RefusalMessage[];
 
 const checks: readonly Check[] = [
-  checkR1,
-  checkR2,
-  checkR3,
-  checkR4,
-  checkR5,
+  wall.checkR1,
+  wall.checkR2,
+  wall.checkR3,
+  wall.checkR4,
+  wall.checkR5,
   checkSameNames,
   checkEnrolled,
   checkAgents,
   checkSingleCluster,
-  checkR6,
-  checkDedicatedIps,
-  checkVips,
-  checkR7,
-  checkHeartbeatGroups,
-  checkMulticastNeeds,
-  checkR8,
+  hosts.checkR6,
+  hosts.checkDedicatedIps,
+  vips.checkVips,
+  vips.checkR7,
+  vips.checkHeartbeatGroups,
+  vips.checkMulticastNeeds,
+  hosts.checkR8,
   checkNumericNames,
-  checkR9,
-  checkR10,
-  checkR11,
-  checkR12,
-  checkRuleHosts,
-  checkR13,
-  checkR14,
-  checkIgnored,
-  checkProbe,
-  checkProbeText,
-  checkSplitClients,
-  checkUdpSessions,
+  vips.checkR9,
+  rules.checkR10,
+  rules.checkR11,
+  rules.checkR12,
+  rules.checkRuleHosts,
+  rules.checkR13,
+  rules.checkR14,
+  rules.checkIgnored,
+  rules.checkProbe,
+  rules.checkProbeText,
+  rules.checkSplitClients,
+  rules.checkUdpSessions,
   checkHostInterfaces,
-  checkR15,
-  checkVipSubnet,
-  checkR16,
-  checkR18,
-  checkR21,
-  checkNetworks,
-  checkR22,
-  checkR23,
-  checkR24,
-  checkR25,
+  hosts.checkR15,
+  vips.checkVipSubnet,
+  hosts.checkR16,
+  hosts.checkR18,
+  pairs.checkR21,
+  networks.checkNetworks,
+  networks.checkR22,
+  networks.checkR23,
+  pairs.checkR24,
+  networks.checkR25,
   checkGroupInterfaces,
-  checkProtection,
-  checkWitnessTerms,
-  checkReplication,
-  checkFencing,
-  checkWatchdog,
-  checkFenceFallback,
-  checkMirroredDisks,
-  checkUnfencing,
+  pairs.checkProtection,
+  pairs.checkWitnessTerms,
+  pairs.checkReplication,
+  pairs.checkFencing,
+  pairs.checkWatchdog,
+  pairs.checkFenceFallback,
+  pairs.checkMirroredDisks,
+  pairs.checkUnfencing,
   checkSecrets,
-  checkLimits,
-  checkNames,
-  checkR26,
-  checkRequiredTypes,
-  checkNetworkNames,
-  checkWeakDependencies,
-  checkR27,
-  checkR28,
-  checkR29,
-  checkRuns,
-  checkGroupLinks,
-  checkLinkedFailback,
+  groups.checkLimits,
+  groups.checkNames,
+  resources.checkR26,
+  resources.checkRequiredTypes,
+  resources.checkNetworkNames,
+  resources.checkWeakDependencies,
+  groups.checkR27,
+  groups.checkR28,
+  groups.checkR29,
+  links.checkRuns,
+  links.checkGroupLinks,
+  links.checkLinkedFailback,
   checkUses,
   checkOutsideChecks,
 ];
 
 /** Returns all refusals and warnings. An empty list means that the intent can be deployed. */
-export function checkPlacement(intent: Intent, inventory: Inventory): Refusal[] {
+export function checkPlacement(intent: Intent, inventory: Inventory): RefusalMessage[] {
   return checks.flatMap((check) => check(intent, inventory));
 }
 

@@ -1,6 +1,7 @@
 /** The checks for pairs, networks, groups and resources (R21 to R29, and Bulkhead's own). */
 import { describe, expect, it } from "vitest";
 import { supportedFeatures } from "../../agent-features.ts";
+import { render } from "../../fleet/index.ts";
 import type { MscsResource } from "../../mscs/index.ts";
 import { sampleCommon } from "../../mscs/testing/sample.ts";
 import { checkPlacement } from "../index.ts";
@@ -13,7 +14,9 @@ const resourceOf = (intent: Intent, name: string): MscsResource =>
 
 function found(change: Change): string[] {
   const { intent, inventory } = changedFleet(change);
-  return checkPlacement(intent, inventory).map(({ rule, severity }) => `${rule} ${severity}`);
+  return checkPlacement(intent, inventory)
+    .map(render)
+    .map(({ rule, severity }) => `${rule} ${severity}`);
 }
 
 function application(name: string, dependsOn: string[] = []): MscsResource {

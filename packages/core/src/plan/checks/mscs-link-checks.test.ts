@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { supportedFeatures } from "../../agent-features.ts";
+import { render } from "../../fleet/index.ts";
 import type { MscsResource } from "../../mscs/index.ts";
 import { sampleCommon } from "../../mscs/testing/sample.ts";
 import { planFleet } from "../index.ts";
@@ -73,7 +74,9 @@ test.each<[Groups, string | null]>([
   ],
 ])("links and clones (%#): %j", (groups, message) => {
   const { intent } = fleetWith(groups);
-  const found = [checkGroupLinks, checkLinkedFailback, checkRuns].flatMap((check) => check(intent));
+  const found = [checkGroupLinks, checkLinkedFailback, checkRuns]
+    .flatMap((check) => check(intent))
+    .map(render);
   expect(found.map((item) => item.message)).toEqual(message === null ? [] : [message]);
 });
 

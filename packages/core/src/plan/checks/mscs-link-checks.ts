@@ -1,5 +1,5 @@
 /** Checks for the order and placement between groups (B-group-link), and for resources on both nodes (B-runs). */
-import { formatList, getOwn, isSameJson, type Refusal, type RefusalText } from "../../fleet/index.ts";
+import { defineMessages, formatList, getOwn, isSameJson } from "../../fleet/index.ts";
 import {
   findCycle,
   hasOwner,
@@ -9,30 +9,119 @@ import {
   possibleOwnersOf,
   runsOf,
 } from "../../mscs/index.ts";
-import { refusal, warning } from "../refusals.ts";
+import { type RefusalMessage, refusal, warning } from "../refusals.ts";
 import type { Intent, MscsIntent } from "../types.ts";
 import {
   eachGroup,
   eachPair,
   eachResource,
+  type Found,
   type GroupContext,
   groupObjects,
+  groupsOf,
   resourceObjects,
-} from "./mscs-iteration.ts";
+} from "./iteration.ts";
 
 const linkFields = ["dependsOn", "startsAfter", "runsWith", "apartFrom"] as const;
 type LinkField = (typeof linkFields)[number];
 
+const runsEverywhere = (group: string) => `Every resource of ${group} runs on both nodes.`;
+
+const say = defineMessages({
+  "unknown-group": (at: GroupContext, field: LinkField, other: string) =>
+    refusal("B-group-link", groupObjects(at), {
+      about: [field, other],
+      message: `Group ${at.name} lists ${other} in ${field}, but ${at.cluster} has no other group of that name`,
+      reason: "This field of a group names other groups of the same pair, not resources.",
+      cure: `Correct the name, or remove it from ${field}.`,
+    }),
+  "empty-group": (at: GroupContext, field: LinkField, other: string) =>
+    refusal("B-group-link", groupObjects(at), {
+      about: [field, other, "resources"],
+      message: `Group ${at.name} lists ${other} in ${field}, but ${other} has no resources`,
+      reason: "A group without resources is never online.",
+      cure: `Add a resource to ${other}, or remove it from ${field}.`,
+    }),
+  "cannot-keep-apart": (at: GroupContext, other: string, everywhere: string) =>
+    refusal("B-group-link", groupObjects(at), {
+      message: `Group ${at.name} cannot be kept apart from ${other}`,
+      reason: runsEverywhere(everywhere),
+      cure: `Remove ${other} from apartFrom.`,
+      about: ["apart", other],
+    }),
+  "cannot-follow": (at: GroupContext, other: string) =>
+    refusal("B-group-link", groupObjects(at), {
+      about: ["follow", other],
+      message: `Group ${at.name} cannot follow ${other} to its node`,
+      reason: runsEverywhere(at.name),
+      cure: `To start after ${other}, list it in startsAfter instead.`,
+    }),
+  "cannot-use-gateways": (at: GroupContext) =>
+    refusal("B-group-link", groupObjects(at), {
+      message: `Group ${at.name} cannot be placed by its gateways`,
+      reason: runsEverywhere(at.name),
+      cure: "Move gateways to the group that has the address.",
+    }),
+  "order-cycle": (at: GroupContext, cycle: string[], fields: LinkField[]) =>
+    refusal("B-group-link", groupObjects(at), {
+      about: [...fields, ...cycle],
+      message: `Groups wait for each other: ${[...cycle, at.name].join(" -> ")}`,
+      reason: "None of them could ever start.",
+      cure: `Remove one of them from ${fields.join(" or ")}.`,
+    }),
+  "placement-cycle": (at: GroupContext, cycle: string[], fields: LinkField[]) =>
+    refusal("B-group-link", groupObjects(at), {
+      about: [...fields, ...cycle],
+      message: `Groups are placed by each other: ${[...cycle, at.name].join(" -> ")}`,
+      reason: "One group must be placed first. A link on one of two groups is enough.",
+      cure: `Remove one of them from ${fields.join(" or ")}.`,
+    }),
+  "no-placement": (at: GroupContext, groups: string[]) =>
+    refusal("B-group-link", groupObjects(at), {
+      about: groups,
+      message: `Groups ${formatList(groups)} can never all be online`,
+      reason: "No placement on two nodes satisfies their dependsOn, runsWith, apartFrom and possibleOwners.",
+      cure: "Remove one of these settings. To keep groups apart only where possible, use antiAffinity.",
+    }),
+  "failback-differs": (at: GroupContext, other: string) =>
+    warning("B-group-link", groupObjects(at), {
+      about: [other],
+      message: `Group ${at.name} fails back only when ${other} may fail back too`,
+      reason: "The two groups run on the same node, but their failback settings differ.",
+      cure: `Give ${at.name} and ${other} the same failback and preferredOwners.`,
+    }),
+  "unused-setting": (at: GroupContext, resource: MscsResource, field: keyof MscsResource) =>
+    refusal("B-runs", resourceObjects(at, resource.name), {
+      about: [field, runsOf(resource)],
+      reason: "The setting would have no effect.",
+      cure: `Set runs to ${field === "primaries" ? "replicated" : "both or replicated"}, or remove ${field}.`,
+      message: `Resource ${resource.name} of group ${at.name} sets ${field}, but has runs: ${runsOf(resource)}`,
+    }),
+  "reserved-clone-option": (at: GroupContext, resource: string, option: string) =>
+    refusal("B-runs", resourceObjects(at, resource), {
+      about: [option],
+      reason:
+        option === "globally-unique"
+          ? "Bulkhead runs one identical instance on each node."
+          : "Bulkhead sets this option itself, from runs, primaries and your commands.",
+      cure: "Remove it from cloneOptions.",
+      message: `Resource ${resource} of group ${at.name} sets the clone option ${option}`,
+    }),
+  "shared-disk-on-both": (at: GroupContext, resource: string) =>
+    refusal("B-runs", resourceObjects(at, resource), {
+      reason: "Using a shared disk on both nodes at once destroys its data.",
+      cure: "Remove runs. Only for a cluster file system, remove holdsSharedDisk instead.",
+      message: `Resource ${resource} of group ${at.name} holds a shared disk, but has runs: both`,
+    }),
+});
+
 /** Each check assumes that those before it have passed. */
-export function checkGroupLinks(intent: Intent): Refusal[] {
+export function checkGroupLinks(intent: Intent): RefusalMessage[] {
   return eachPair(intent, (cluster, pair) => {
-    const groups = Object.entries(pair.groups).map(([name, group]) => ({ cluster, pair, name, group }));
-    const refused = (check: (at: GroupContext) => RefusalText[]) =>
-      groups.flatMap((at) => check(at).map((words) => refusal("B-group-link", groupObjects(at), words)));
-    const invalid = refused((at) => [...invalidNames(at), ...needsOwner(at)]);
+    const groups = groupsOf(cluster, pair);
+    const invalid = groups.flatMap((at) => [...invalidNames(at), ...needsOwner(at)]);
     if (invalid.length > 0) return invalid;
-    const [cycle] = refused(cycles);
-    return cycle ? [cycle] : refused(noPlacement).slice(0, 1);
+    return groups.flatMap(cycles)[0] ?? groups.flatMap(noPlacement).slice(0, 1);
   });
 }
 
@@ -40,88 +129,45 @@ function linksOf(pair: MscsIntent, name: string, fields: readonly LinkField[]): 
   return fields.flatMap((field) => getOwn(pair.groups, name)?.[field] ?? []);
 }
 
-function invalidNames({ cluster, pair, name, group }: GroupContext): RefusalText[] {
+function invalidNames(at: GroupContext): RefusalMessage[] {
   return linkFields.flatMap((field) =>
-    (group[field] ?? []).flatMap((other): RefusalText[] => {
-      const listed = `Group ${name} lists ${other} in ${field}`;
-      const remove = `remove it from ${field}`;
-      const found = getOwn(pair.groups, other);
-      if (found === undefined || other === name)
-        return [
-          {
-            about: [field, other],
-            message: `${listed}, but ${cluster} has no other group of that name`,
-            reason: "This field of a group names other groups of the same pair, not resources.",
-            cure: `Correct the name, or ${remove}.`,
-          },
-        ];
-      if (found.resources.length > 0) return [];
-      return [
-        {
-          about: [field, other, "resources"],
-          message: `${listed}, but ${other} has no resources`,
-          reason: "A group without resources is never online.",
-          cure: `Add a resource to ${other}, or ${remove}.`,
-        },
-      ];
+    (at.group[field] ?? []).flatMap((other) => {
+      const found = getOwn(at.pair.groups, other);
+      if (found === undefined || other === at.name) return say("unknown-group", at, field, other);
+      return found.resources.length > 0 ? [] : say("empty-group", at, field, other);
     }),
   );
 }
 
 /** A group whose resources all run on both nodes has no node to choose, and none for others to avoid. */
-function needsOwner({ pair, name, group }: GroupContext): RefusalText[] {
+function needsOwner(at: GroupContext): RefusalMessage[] {
+  const { pair, name, group } = at;
   const isEverywhere = (other: string) => {
     const found = getOwn(pair.groups, other);
     return found !== undefined && found.resources.length > 0 && !hasOwner(found);
   };
-  const conflict = (what: string, everywhere: string, cure: string): RefusalText => ({
-    message: `Group ${name} cannot ${what}`,
-    reason: `Every resource of ${everywhere} runs on both nodes.`,
-    cure,
+  const apart = (group.apartFrom ?? []).flatMap((other) => {
+    const everywhere = [name, other].find(isEverywhere);
+    return everywhere === undefined ? [] : say("cannot-keep-apart", at, other, everywhere);
   });
-  const apart = (group.apartFrom ?? []).flatMap((other) =>
-    [name, other]
-      .filter(isEverywhere)
-      .slice(0, 1)
-      .map((everywhere) => ({
-        ...conflict(`be kept apart from ${other}`, everywhere, `Remove ${other} from apartFrom.`),
-        about: ["apart", other],
-      })),
-  );
   if (!isEverywhere(name)) return apart;
   return [
     ...apart,
     ...linksOf(pair, name, ["dependsOn", "runsWith"])
       .filter((other) => !isEverywhere(other))
-      .map((other) => ({
-        about: ["follow", other],
-        ...conflict(
-          `follow ${other} to its node`,
-          name,
-          `To start after ${other}, list it in startsAfter instead.`,
-        ),
-      })),
-    ...(group.gateways
-      ? [conflict("be placed by its gateways", name, "Move gateways to the group that has the address.")]
-      : []),
+      .map((other) => say("cannot-follow", at, other)),
+    ...(group.gateways ? [say("cannot-use-gateways", at)] : []),
   ];
 }
 
 const cycleKinds = [
-  {
-    fields: ["dependsOn", "startsAfter"],
-    what: "wait for each other",
-    reason: "None of them could ever start.",
-  },
-  {
-    fields: ["dependsOn", "runsWith", "apartFrom"],
-    what: "are placed by each other",
-    reason: "One group must be placed first. A link on one of two groups is enough.",
-  },
+  { code: "order-cycle", fields: ["dependsOn", "startsAfter"] },
+  { code: "placement-cycle", fields: ["dependsOn", "runsWith", "apartFrom"] },
 ] as const;
 
-function cycles({ pair, name }: GroupContext): RefusalText[] {
-  return cycleKinds.flatMap(({ fields, what, reason }) => {
+function cycles(at: GroupContext): Found {
+  const { pair, name } = at;
+  return cycleKinds.flatMap(({ code, fields }) => {
     const cycle = findCycle(
       Object.keys(pair.groups).map((each) => ({ name: each, dependsOn: linksOf(pair, each, fields) })),
     );
@@ -129,15 +175,13 @@ function cycles({ pair, name }: GroupContext): RefusalText[] {
     const used = fields.filter((field) =>
       cycle.some((each) => linksOf(pair, each, [field]).some((other) => cycle.includes(other))),
     );
-    const message = `Groups ${what}: ${[...cycle, name].join(" -> ")}`;
-    return [
-      { about: [...used, ...cycle], message, reason, cure: `Remove one of them from ${used.join(" or ")}.` },
-    ];
+    return say(code, at, cycle, used);
   });
 }
 
 /** Placing a group decides the node of every group that is linked to it, so two attempts cover all choices. */
-function noPlacement({ pair, name }: GroupContext): RefusalText[] {
+function noPlacement(at: GroupContext): Found {
+  const { pair, name } = at;
   const links = placementLinks(pair);
   const attempts = pair.nodes.map((first) => {
     const placed = new Map([[name, first]]);
@@ -153,15 +197,7 @@ function noPlacement({ pair, name }: GroupContext): RefusalText[] {
     return { isValid, names: [...placed.keys()] };
   });
   const names = attempts[0]?.names ?? [];
-  if (names.length < 2 || attempts.some(({ isValid }) => isValid)) return [];
-  return [
-    {
-      about: names,
-      message: `Groups ${formatList(names)} can never all be online`,
-      reason: "No placement on two nodes satisfies their dependsOn, runsWith, apartFrom and possibleOwners.",
-      cure: "Remove one of these settings. To keep groups apart only where possible, use antiAffinity.",
-    },
-  ];
+  return names.length < 2 || attempts.some(({ isValid }) => isValid) ? [] : say("no-placement", at, names);
 }
 
 /** The links that tie the owners of two groups together, in both directions. */
@@ -180,7 +216,7 @@ function placementLinks(pair: MscsIntent): { from: string; to: string; isApart: 
 }
 
 /** Groups on one node move together, so one that stays in place keeps the other from failing back. */
-export function checkLinkedFailback(intent: Intent): Refusal[] {
+export function checkLinkedFailback(intent: Intent): RefusalMessage[] {
   return eachGroup(intent, (at) => {
     const { pair, name, group } = at;
     if (!group.failback.allow) return [];
@@ -188,61 +224,30 @@ export function checkLinkedFailback(intent: Intent): Refusal[] {
       .filter(({ from, isApart }) => from === name && !isApart)
       .filter(({ to }) => !isSameJson(getOwn(pair.groups, to)?.failback, group.failback))
       .slice(0, 1)
-      .map(({ to }) =>
-        warning("B-group-link", groupObjects(at), {
-          about: [to],
-          message: `Group ${name} fails back only when ${to} may fail back too`,
-          reason: "The two groups run on the same node, but their failback settings differ.",
-          cure: `Give ${name} and ${to} the same failback and preferredOwners.`,
-        }),
-      );
+      .map(({ to }) => say("failback-differs", at, to));
   });
 }
 
 /** Bulkhead sets these itself, or changes them when it runs a command. */
 const reservedOption = /^(promotable|(promoted|master)-max|target-role|is-managed|maintenance|bulkhead-.*)$/;
 
-export function checkRuns(intent: Intent): Refusal[] {
-  return eachResource(intent, (resource, at) =>
-    runsErrors(resource, at).map(({ message, ...words }) =>
-      refusal("B-runs", resourceObjects(at, resource.name), {
-        ...words,
-        message: `Resource ${resource.name} of group ${at.name} ${message}`,
-      }),
-    ),
-  );
-}
+const isReserved = ([option, value]: [string, string]): boolean =>
+  option === "globally-unique" ? !/^(false|no|n|off|0)$/i.test(value) : reservedOption.test(option);
 
-function runsErrors(resource: MscsResource, { pair }: GroupContext): RefusalText[] {
-  const runs = runsOf(resource);
-  const unused = [
-    ...(runs !== "replicated" ? (["primaries"] as const) : []),
-    ...(isCloned(resource) ? [] : (["cloneOptions", "cloneId"] as const)),
-  ].filter((field) => resource[field] !== undefined);
-  const errors: RefusalText[] = unused.map((field) => ({
-    about: [field, runs],
-    message: `sets ${field}, but has runs: ${runs}`,
-    reason: "The setting would have no effect.",
-    cure: `Set runs to ${field === "primaries" ? "replicated" : "both or replicated"}, or remove ${field}.`,
-  }));
-  for (const [option, value] of Object.entries(resource.cloneOptions ?? {})) {
-    const isUnique = option === "globally-unique" && !/^(false|no|n|off|0)$/i.test(value);
-    if (!isUnique && !reservedOption.test(option)) continue;
-    errors.push({
-      about: [option],
-      message: `sets the clone option ${option}`,
-      reason: isUnique
-        ? "Bulkhead runs one identical instance on each node."
-        : "Bulkhead sets this option itself, from runs, primaries and your commands.",
-      cure: "Remove it from cloneOptions.",
-    });
-  }
-  // An adopted pair is already running it, typically as a cluster file system.
-  if (runs === "both" && holdsSharedDisk(resource) && pair.engine === "made")
-    errors.push({
-      message: "holds a shared disk, but has runs: both",
-      reason: "Using a shared disk on both nodes at once destroys its data.",
-      cure: "Remove runs. Only for a cluster file system, remove holdsSharedDisk instead.",
-    });
-  return errors;
+export function checkRuns(intent: Intent): RefusalMessage[] {
+  return eachResource(intent, (resource, at) => {
+    const runs = runsOf(resource);
+    const unused = [
+      ...(runs !== "replicated" ? (["primaries"] as const) : []),
+      ...(isCloned(resource) ? [] : (["cloneOptions", "cloneId"] as const)),
+    ].filter((field) => resource[field] !== undefined);
+    const reserved = Object.entries(resource.cloneOptions ?? {}).filter(isReserved);
+    // An adopted pair is already running it, typically as a cluster file system.
+    const hasTwoWriters = runs === "both" && holdsSharedDisk(resource) && at.pair.engine === "made";
+    return [
+      ...unused.map((field) => say("unused-setting", at, resource, field)),
+      ...reserved.map(([option]) => say("reserved-clone-option", at, resource.name, option)),
+      ...(hasTwoWriters ? [say("shared-disk-on-both", at, resource.name)] : []),
+    ];
+  });
 }

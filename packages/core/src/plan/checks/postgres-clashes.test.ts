@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { render } from "../../fleet/index.ts";
 import type { MscsResource } from "../../mscs/index.ts";
 import { sampleCommon } from "../../mscs/testing/sample.ts";
 import { planFleet } from "../index.ts";
@@ -30,7 +31,9 @@ function fleet(servers: Record<string, object>): Intent {
 }
 
 const found = (intent: Intent, deployed: Intent | null = null) =>
-  checkPostgresClashes(intent, deployed).map(({ severity, message }) => `${severity}: ${message}`);
+  checkPostgresClashes(intent, deployed)
+    .map(render)
+    .map(({ severity, message }) => `${severity}: ${message}`);
 const shared = { type: "postgresql", dataDir: "/srv/b" };
 
 it.each<[object, object, RegExp]>([

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { render } from "../../fleet/index.ts";
 import { replicatedPostgresql } from "../../mscs/resources/replicated-postgresql.ts";
 import { sampleCommon } from "../../mscs/testing/sample.ts";
 import { changedFleet, pairOf } from "../testing/mscs-change.ts";
@@ -14,5 +15,9 @@ test.each([
     const group = pairOf(fleet).groups.sql ?? expect.fail("sql");
     group.resources = [{ ...sampleCommon("db"), type, ...example, ...options }];
   });
-  expect(checkReplication(intent).map(({ message }) => message)).toEqual(messages);
+  expect(
+    checkReplication(intent)
+      .map(render)
+      .map(({ message }) => message),
+  ).toEqual(messages);
 });

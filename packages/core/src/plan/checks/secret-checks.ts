@@ -1,6 +1,14 @@
 /** B-secret: checks that references to named secrets resolve, and flags secrets that are written directly into the file. */
 import { type Cure, cureWith } from "../../fixes/fix.ts";
-import { mapValues, mask, type Refusal, type RefusalText } from "../../fleet/index.ts";
+import {
+  addressOwner,
+  defineMessages,
+  type Message,
+  mapValues,
+  mask,
+  messageKey,
+  render,
+} from "../../fleet/index.ts";
 import { addressAgent, fenceDeviceId, fenceDevicesOf, fenceTargetParameters } from "../../mscs/index.ts";
 import {
   forEachString,
@@ -16,15 +24,16 @@ import {
   secretReference,
   takesReferences,
 } from "../../secrets/index.ts";
-import { type Objects, refusal, warning } from "../refusals.ts";
+import { type Objects, type RefusalMessage, refusal, warnIf } from "../refusals.ts";
 import type { Intent, Inventory } from "../types.ts";
+import { groupsOf, pairObjects, resourceObjects } from "./iteration.ts";
 
 /** A part of the file that can hold secrets. */
 interface SecretHolder {
   cluster: string;
   objects: Objects;
   /** For messages, such as `resource db of group sql in data`. */
-  title: string;
+  title: Message;
   /** The prefix of the suggested secret name. */
   stem: string;
   part: object;
@@ -33,6 +42,83 @@ interface SecretHolder {
   isFencing?: true;
 }
 
+const holderName = defineMessages({
+  "only-probe": (rule: string, cluster: string) => `the probe of rule ${rule} in ${cluster}`,
+  probe: (rule: string, cluster: string, index: number) => `probe ${index + 1} of rule ${rule} in ${cluster}`,
+  hook: (rule: string, cluster: string, index: number) => `hook ${index + 1} of rule ${rule} in ${cluster}`,
+  fencing: (node: string | null, cluster: string, index: number) => {
+    const what = index === 0 ? "the fencing" : `fallback ${index} of the fencing`;
+    return node === null ? `${what} of ${cluster}` : `${what} of ${node} in ${cluster}`;
+  },
+});
+
+/** One string in a holder. */
+interface Value extends Pick<StringLocation, "kind" | "key"> {
+  site: SecretHolder;
+}
+
+function fieldText({ site, kind, key }: Value): string {
+  if (kind === "argument") return `Argument ${Number(key) + 1} of ${render(site.title)}`;
+  return `${kind === "parameter" ? "Parameter" : "Field"} ${key} of ${render(site.title)}`;
+}
+
+function literalFix({ site, kind, key }: Value): Cure {
+  const name = `${site.stem}-${kind === "parameter" ? key : "password"}`.slice(0, 63);
+  const set = { kind: "setSecret", name, cluster: site.cluster } as const;
+  return {
+    parameter: cureWith`${set} and enter a new value, then write ${key}: "${secretReference(name)}".`,
+    command: cureWith`${set} and enter a new value, then write ${secretReference(name)} in its place and put the whole command in quotes.`,
+    argument: cureWith`${set} and enter a new value, then write "${secretReference(name)}" in its place.`,
+    setting: {
+      cure:
+        key === "options"
+          ? "Put it in a root-only file on both nodes, and refer to that file with credentials=."
+          : "Use a health check that needs no key, or a probe script with a named secret as its argument.",
+    },
+    other: { cure: "" },
+  }[kind];
+}
+
+const say = defineMessages({
+  "secret-not-allowed": (value: Value, isAddress: boolean) =>
+    refusal("B-secret", value.site.objects, {
+      message: `${fieldText(value)} cannot use a secret`,
+      reason: isAddress
+        ? "The plan must check that no other machine has this address."
+        : "Secrets are supported only in agent parameters, command lines, the text that a probe sends, and the arguments of probe scripts and hooks.",
+      cure: "Write the value directly.",
+    }),
+  "pinned-version": (value: Value, name: string) =>
+    refusal("B-secret", value.site.objects, {
+      message: `${fieldText(value)} refers to a specific version of secret ${name}`,
+      reason: "The version is chosen when the plan is created.",
+      cure: `Write ${secretReference(name)}.`,
+    }),
+  "secret-not-set": (value: Value, name: string) =>
+    refusal("B-secret", value.site.objects, {
+      message: `${fieldText(value)} uses secret ${name}, which is not set for ${value.site.cluster}`,
+      reason:
+        "A cluster can use only its own secrets. Only a fleet-wide admin can give it access to a fleet-wide secret.",
+      ...cureWith`${{ kind: "setSecret", name, cluster: value.site.cluster }}.`,
+    }),
+  "literal-secret": (value: Value) =>
+    refusal("B-secret", value.site.objects, {
+      about: [value.key],
+      message: `${fieldText(value)} seems to contain a secret`,
+      reason:
+        "The fleet file is stored unencrypted with every plan. The value is masked for roles that cannot deploy here.",
+      ...literalFix(value),
+    }),
+  "masked-secret": (value: Value) =>
+    refusal("B-secret", value.site.objects, {
+      about: [fieldText(value)],
+      message: `${fieldText(value)} has ${mask} in place of a secret`,
+      reason:
+        "The file is a copy in which secrets are hidden. The nodes would use the asterisks as the password.",
+      cure: 'Use a named secret there, or run "bulkhead export" as an admin and repeat your changes in that file.',
+    }),
+});
+
 function secretHolders({ wlbs, mscs }: Intent): SecretHolder[] {
   const programs = Object.entries(wlbs).flatMap(([cluster, { rules }]) =>
     Object.entries(rules).flatMap(([rule, { probe, probes = [], hooks = [] }]): SecretHolder[] => {
@@ -40,29 +126,27 @@ function secretHolders({ wlbs, mscs }: Intent): SecretHolder[] {
         ["wlbs-cluster", cluster],
         ["port-rule", rule],
       ];
-      const holder = (what: string, stem: string, part: object): SecretHolder => ({
+      const holder = (title: Message, stem: string, part: object): SecretHolder => ({
         cluster,
         objects,
-        title: `${what} of rule ${rule} in ${cluster}`,
+        title,
         stem: `${stem}-${rule}`,
         part,
         addresses: [],
       });
       return [
-        ...(probe ? [holder("the probe", "probe", probe)] : []),
-        ...probes.map((each, at) => holder(`probe ${at + 1}`, "probe", each)),
-        ...hooks.map((each, at) => holder(`hook ${at + 1}`, "hook", { hooks: [each] })),
+        ...(probe ? [holder(holderName("only-probe", rule, cluster), "probe", probe)] : []),
+        ...probes.map((each, at) => holder(holderName("probe", rule, cluster, at), "probe", each)),
+        ...hooks.map((each, at) => holder(holderName("hook", rule, cluster, at), "hook", { hooks: [each] })),
       ];
     }),
   );
-  const pairs = Object.entries(mscs).flatMap(([cluster, { fencing, groups }]): SecretHolder[] => {
-    const pair: Objects = [["mscs-cluster", cluster]];
-    const devices = fenceDevicesOf(fencing).flatMap(({ parameters: shared, nodes }, index) => {
-      const what = index === 0 ? "the fencing" : `fallback ${index} of the fencing`;
+  const pairs = Object.entries(mscs).flatMap(([cluster, pair]): SecretHolder[] => {
+    const devices = fenceDevicesOf(pair.fencing).flatMap(({ parameters: shared, nodes }, index) => {
       const holder = (node: string | null, parameters: object): SecretHolder => ({
         cluster,
-        objects: node === null ? pair : [...pair, ["node", node]],
-        title: node === null ? `${what} of ${cluster}` : `${what} of ${node} in ${cluster}`,
+        objects: node === null ? pairObjects(cluster) : pairObjects(cluster, node),
+        title: holderName("fencing", node, cluster, index),
         stem: fenceDeviceId(node ?? cluster, index),
         part: { parameters },
         addresses: fenceTargetParameters,
@@ -70,148 +154,68 @@ function secretHolders({ wlbs, mscs }: Intent): SecretHolder[] {
       });
       return [holder(null, shared), ...Object.entries(nodes).map(([node, own]) => holder(node, own))];
     });
-    return [
-      ...devices,
-      ...Object.entries(groups).flatMap(([group, { resources }]) =>
-        resources.map(
-          (resource): SecretHolder => ({
-            cluster,
-            objects: [...pair, ["group", group], ["resource", resource.name]],
-            title: `resource ${resource.name} of group ${group} in ${cluster}`,
-            stem: resource.name,
-            part: resource,
-            addresses: (resource.type === "ocf" ? addressAgent(resource.agent)?.parameters : null) ?? [],
-          }),
-        ),
-      ),
-    ];
+    const resources = groupsOf(cluster, pair).flatMap((at) =>
+      at.group.resources.map((resource) => ({
+        cluster,
+        objects: resourceObjects(at, resource.name),
+        title: addressOwner("resource", resource.name, at.name, cluster),
+        stem: resource.name,
+        part: resource,
+        addresses: (resource.type === "ocf" ? addressAgent(resource.agent)?.parameters : null) ?? [],
+      })),
+    );
+    return [...devices, ...resources];
   });
   return [...programs, ...pairs];
 }
 
-export function checkSecrets(intent: Intent, inventory: Inventory): Refusal[] {
-  return secretHolders(intent).flatMap((site) => {
-    const refusals: Refusal[] = [];
+export function checkSecrets(intent: Intent, inventory: Inventory): RefusalMessage[] {
+  const refusals: RefusalMessage[] = [];
+  for (const site of secretHolders(intent))
     forEachString(site.part, (text, place) => {
+      const value = { site, kind: place.kind, key: place.key };
       const targets = [...new Set(referencesIn(text))];
-      refusals.push(...targets.flatMap((target) => checkReference(target, { site, place }, inventory)));
+      for (const target of targets)
+        if (takesReferences(place)) refusals.push(...checkReference(target, value, inventory));
+        else refusals.push(say("secret-not-allowed", value, false));
       const isRefused = site.isFencing && targets.length === 0 && isFencePassword(place.key);
       if (isRefused || (holdsLiteral(text, place) && !holdsMask(text, place)))
-        refusals.push(
-          (isRefused ? refusal : warning)("B-secret", site.objects, literalSecretText({ site, place })),
-        );
+        refusals.push(warnIf(!isRefused, say("literal-secret", value)));
     });
-    return refusals;
-  });
+  return refusals;
+}
+
+function checkReference(target: string, value: Value, inventory: Inventory): RefusalMessage[] {
+  const { site, kind, key } = value;
+  const name = secretNameOf(target);
+  if (kind === "parameter" && site.addresses.includes(key)) return [say("secret-not-allowed", value, true)];
+  if (isSecretId(target)) return [say("pinned-version", value, name)];
+  return idsFor(inventory, site.cluster).has(name) ? [] : [say("secret-not-set", value, name)];
 }
 
 /** Finds masks from an export that hides secrets. A value that is already deployed is only a warning. */
-export function checkMasks(intent: Intent, deployed: Intent | null): Refusal[] {
+export function checkMasks(intent: Intent, deployed: Intent | null): RefusalMessage[] {
   const found = valuesIn(intent, (text) => text.includes(mask));
   if (found.length === 0) return [];
-  const before = new Map(
-    deployed ? valuesIn(deployed, () => true).map(({ field, text }) => [field, text]) : [],
-  );
+  const keyOf = ({ site, kind, key }: Value) => `${messageKey(site.title)} ${kind} ${key}`;
+  const before = new Map(deployed ? valuesIn(deployed, () => true).map((old) => [keyOf(old), old.text]) : []);
   const literals = literalsIn(deployed);
-  return found.flatMap(({ objects, field, text, isMask }) => {
+  return found.flatMap((value) => {
+    const old = before.get(keyOf(value));
     // An export also masks a password wherever else the file repeats it.
-    if (!isMask && !literals.some((literal) => before.get(field)?.includes(literal))) return [];
-    const isDeployed = before.get(field) === text;
-    return (isDeployed ? warning : refusal)("B-secret", objects, {
-      about: [field],
-      message: `${field} has ${mask} in place of a secret`,
-      reason:
-        "The file is a copy in which secrets are hidden. The nodes would use the asterisks as the password.",
-      cure: 'Use a named secret there, or run "bulkhead export" as an admin and repeat your changes in that file.',
-    });
+    if (!value.isMask && !literals.some((literal) => old?.includes(literal))) return [];
+    return warnIf(old === value.text, say("masked-secret", value));
   });
 }
 
-interface FieldValue {
-  objects: Objects;
-  field: string;
-  text: string;
-  isMask: boolean;
-}
-
-function valuesIn(intent: Intent, isWanted: (text: string) => boolean): FieldValue[] {
-  const found: FieldValue[] = [];
+function valuesIn(intent: Intent, isWanted: (text: string) => boolean) {
+  const found: (Value & { text: string; isMask: boolean })[] = [];
   for (const site of secretHolders(intent))
     forEachString(site.part, (text, place) => {
-      if (!isWanted(text)) return;
-      found.push({
-        objects: site.objects,
-        field: fieldText({ site, place }),
-        text,
-        isMask: holdsMask(text, place),
-      });
+      if (isWanted(text))
+        found.push({ site, kind: place.kind, key: place.key, text, isMask: holdsMask(text, place) });
     });
   return found;
-}
-
-interface SecretLocation {
-  site: SecretHolder;
-  place: StringLocation;
-}
-
-function fieldText({ site, place: { kind, key } }: SecretLocation): string {
-  if (kind === "argument") return `Argument ${Number(key) + 1} of ${site.title}`;
-  return `${kind === "parameter" ? "Parameter" : "Field"} ${key} of ${site.title}`;
-}
-
-function checkReference(target: string, where: SecretLocation, inventory: Inventory): Refusal[] {
-  const { site, place } = where;
-  const name = secretNameOf(target);
-  const refused = (problem: string, words: Pick<Refusal, "reason" | "cure" | "repair">) => [
-    refusal("B-secret", site.objects, { message: `${fieldText(where)} ${problem}`, ...words }),
-  ];
-  if (!takesReferences(place))
-    return refused("cannot use a secret", {
-      reason:
-        "Secrets are supported only in agent parameters, command lines, the text that a probe sends, and the arguments of probe scripts and hooks.",
-      cure: "Write the value directly.",
-    });
-  if (place.kind === "parameter" && site.addresses.includes(place.key))
-    return refused("cannot use a secret", {
-      reason: "The plan must check that no other machine has this address.",
-      cure: "Write the value directly.",
-    });
-  if (isSecretId(target))
-    return refused(`refers to a specific version of secret ${name}`, {
-      reason: "The version is chosen when the plan is created.",
-      cure: `Write ${secretReference(name)}.`,
-    });
-  if (idsFor(inventory, site.cluster).has(name)) return [];
-  return refused(`uses secret ${name}, which is not set for ${site.cluster}`, {
-    reason:
-      "A cluster can use only its own secrets. Only a fleet-wide admin can give it access to a fleet-wide secret.",
-    ...cureWith`${{ kind: "setSecret", name, cluster: site.cluster }}.`,
-  });
-}
-
-function literalSecretText(where: SecretLocation): RefusalText {
-  const { site, place } = where;
-  const suffix = place.kind === "parameter" ? place.key : "password";
-  const name = `${site.stem}-${suffix}`.slice(0, 63);
-  const set = { kind: "setSecret", name, cluster: site.cluster } as const;
-  const fixes: Partial<Record<string, Cure>> = {
-    parameter: cureWith`${set} and enter a new value, then write ${place.key}: "${secretReference(name)}".`,
-    command: cureWith`${set} and enter a new value, then write ${secretReference(name)} in its place and put the whole command in quotes.`,
-    argument: cureWith`${set} and enter a new value, then write "${secretReference(name)}" in its place.`,
-    setting: {
-      cure:
-        place.key === "options"
-          ? "Put it in a root-only file on both nodes, and refer to that file with credentials=."
-          : "Use a health check that needs no key, or a probe script with a named secret as its argument.",
-    },
-  };
-  return {
-    about: [place.key],
-    message: `${fieldText(where)} seems to contain a secret`,
-    reason:
-      "The fleet file is stored unencrypted with every plan. The value is masked for roles that cannot deploy here.",
-    ...(fixes[place.kind] ?? { cure: "" }),
-  };
 }
 
 function idsFor({ secrets = [] }: Inventory, cluster: string): Map<string, string> {

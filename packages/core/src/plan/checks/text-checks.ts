@@ -1,6 +1,6 @@
 /** Finds characters in fleet file values that are probably unintended. */
-import { type ControlCharacter, controlCharacterIn, type Refusal } from "../../fleet/index.ts";
-import { type Objects, refusal, warning } from "../refusals.ts";
+import { type ControlCharacter, controlCharacterIn, defineMessages } from "../../fleet/index.ts";
+import { type Objects, type RefusalMessage, refusal, warnIf } from "../refusals.ts";
 import type { Intent } from "../types.ts";
 
 interface ControlCharacterMatch {
@@ -11,22 +11,29 @@ interface ControlCharacterMatch {
   character: ControlCharacter;
 }
 
+const say = defineMessages({
+  "control-character": ({ objects, path, character: { name, reason, cure } }: ControlCharacterMatch) =>
+    refusal("B-control-character", objects, {
+      about: [path],
+      message: `${path} contains ${name}`,
+      reason,
+      cure,
+    }),
+});
+
 /** A value that is already deployed is only a warning, or it would block deployments to all other clusters. */
-export function checkControlCharacters(deployed: Intent | null, intent: Intent): Refusal[] {
+export function checkControlCharacters(deployed: Intent | null, intent: Intent): RefusalMessage[] {
   const found = findControlCharacters(intent);
   if (found.length === 0) return [];
   const before = new Map(
     (deployed ? findControlCharacters(deployed) : []).map(({ path, value }) => [path, value]),
   );
-  return found.map(({ objects, path, value, character: { name, isWhitespace, reason, cure } }) => {
-    const make = isWhitespace || before.get(path) === value ? warning : refusal;
-    return make("B-control-character", objects, {
-      about: [path],
-      message: `${path} contains ${name}`,
-      reason,
-      cure,
-    });
-  });
+  return found.map((match) =>
+    warnIf(
+      match.character.isWhitespace || before.get(match.path) === match.value,
+      say("control-character", match),
+    ),
+  );
 }
 
 function findControlCharacters(intent: Intent): ControlCharacterMatch[] {

@@ -1,10 +1,11 @@
 /** B-trial: warns about new resources whose failure can interrupt a running service. */
-import { formatList, type Refusal } from "../../fleet/index.ts";
+import { defineMessages, formatList } from "../../fleet/index.ts";
 import {
   compileCib,
   isCloned,
   latestRevision,
   type MscsPolicy,
+  type MscsResource,
   type NewResource,
   newResources,
   noTrials,
@@ -12,10 +13,48 @@ import {
 } from "../../mscs/index.ts";
 import { type Policies, pairsOf } from "../clusters.ts";
 import { withoutEmptyGroups } from "../empty-groups.ts";
-import { type Objects, warning } from "../refusals.ts";
+import { type RefusalMessage, warning } from "../refusals.ts";
 import type { Inventory } from "../types.ts";
+import { groupObjects, pairObjects, resourceObjects } from "./iteration.ts";
 
-export function checkTrials(before: Policies, after: Policies, inventory: Inventory): Refusal[] {
+type Essential = Extract<NewResource["essential"], { user: string }>;
+type Group = { cluster: string; name: string };
+
+const say = defineMessages({
+  "agent-without-trials": (cluster: string, added: NewResource[], outdated: string[]) =>
+    warning("B-trial", pairObjects(cluster), {
+      message: `${formatList(added.map(({ group, name }) => `${group}/${name}`))} will get no trial, because ${formatList(outdated)} ${outdated.length === 1 ? "runs" : "run"} an agent older than 0.3`,
+      reason:
+        "Without a trial, a new resource that fails can restart or move its group, and one that cannot be stopped gets its node fenced.",
+      cure: "Update the agents first, or apply the plan when an interruption is acceptable.",
+    }),
+  "new-dependency": (cluster: string, { group, name }: NewResource, { cause, user }: Essential) =>
+    warning("B-trial", resourceObjects({ cluster, name: group }, name), {
+      message: `${user} of group ${group} will restart, and stays down if the new resource ${name} doesn't start`,
+      reason:
+        cause === "disk"
+          ? `${user} depends on ${name}, which may provide its storage, so ${name} cannot be tried while ${user} runs without it.`
+          : `${user} depends on ${name}, and this plan also changes or removes a resource of ${group}, so ${name} cannot be tried first.`,
+      cure: `Add ${name} in a deployment of its own, without the dependency of ${user}. Add the dependency after ${name} has passed its trial.`,
+    }),
+  "new-clone": (group: Group, resource: MscsResource) =>
+    warning("B-trial", resourceObjects(group, resource.name), {
+      message:
+        runsOf(resource) === "replicated"
+          ? `Group ${group.name} goes offline until the new resource ${resource.name} is promoted`
+          : `Group ${group.name} moves or goes offline if the new resource ${resource.name} doesn't start`,
+      reason: "A resource that runs on both nodes gets no trial, and its group runs only where it does.",
+      cure: "Apply the plan when an interruption is acceptable, or try the resource in a group of its own first.",
+    }),
+  "follows-new-group": (group: Group, name: string) =>
+    warning("B-trial", groupObjects(group), {
+      message: `Group ${group.name} may be interrupted, and stays offline if the new group ${name} doesn't start`,
+      reason: `${group.name} runs only where ${name} does, so ${name} cannot be tried first.`,
+      cure: `Add ${name} in a deployment of its own. Link ${group.name} to it once it is online.`,
+    }),
+});
+
+export function checkTrials(before: Policies, after: Policies, inventory: Inventory): RefusalMessage[] {
   const former = pairsOf(before);
   return [...pairsOf(after)].flatMap(([cluster, policy]) => {
     const old = former.get(cluster);
@@ -35,7 +74,7 @@ function addsResources(before: MscsPolicy, after: MscsPolicy): boolean {
   return known.size > 0 && namesOf(after).some((name) => !known.has(name));
 }
 
-function pairWarnings(before: MscsPolicy, after: MscsPolicy, { nodes }: Inventory): Refusal[] {
+function pairWarnings(before: MscsPolicy, after: MscsPolicy, { nodes }: Inventory): RefusalMessage[] {
   const model = compileCib(before, latestRevision);
   const added = newResources(after, { model, trials: noTrials, isOffline: () => false });
   const outdated = nodes
@@ -44,74 +83,30 @@ function pairWarnings(before: MscsPolicy, after: MscsPolicy, { nodes }: Inventor
         /^0\.[12]\./.test(agentVersion) && after.nodes.some(({ node }) => node === name),
     )
     .map(({ name }) => name);
-  if (outdated.length === 0 || added.length === 0)
-    return added.flatMap((resource) => essentialWarning(after.cluster, resource));
-  return [
-    warning("B-trial", [["mscs-cluster", after.cluster]], {
-      message: `${formatList(added.map(({ group, name }) => `${group}/${name}`))} will get no trial, because ${formatList(outdated)} ${outdated.length === 1 ? "runs" : "run"} an agent older than 0.3`,
-      reason:
-        "Without a trial, a new resource that fails can restart or move its group, and one that cannot be stopped gets its node fenced.",
-      cure: "Update the agents first, or apply the plan when an interruption is acceptable.",
-    }),
-  ];
-}
-
-/** A group runs only where its clones do, and they have no trial. Nor does a group that it newly follows. */
-function cloneWarnings(before: MscsPolicy, after: MscsPolicy): Refusal[] {
-  return after.groups.flatMap((group) => {
-    const old = before.groups.find(({ name }) => name === group.name);
-    if (old === undefined) return [];
-    const objects: Objects = [
-      ["mscs-cluster", after.cluster],
-      ["group", group.name],
-    ];
-    const isNew = (item: { name: string }, among: readonly { name: string }[]) =>
-      !among.some(({ name }) => name === item.name);
-    const clones = group.resources
-      .filter((resource) => isCloned(resource) && isNew(resource, old.resources))
-      .map((resource) =>
-        warning("B-trial", [...objects, ["resource", resource.name]], {
-          message:
-            runsOf(resource) === "replicated"
-              ? `Group ${group.name} goes offline until the new resource ${resource.name} is promoted`
-              : `Group ${group.name} moves or goes offline if the new resource ${resource.name} doesn't start`,
-          reason: "A resource that runs on both nodes gets no trial, and its group runs only where it does.",
-          cure: "Apply the plan when an interruption is acceptable, or try the resource in a group of its own first.",
-        }),
-      );
-    const followed = [...new Set([...(group.dependsOn ?? []), ...(group.runsWith ?? [])])]
-      .filter((name) => isNew({ name }, before.groups))
-      .map((name) =>
-        warning("B-trial", objects, {
-          message: `Group ${group.name} may be interrupted, and stays offline if the new group ${name} doesn't start`,
-          reason: `${group.name} runs only where ${name} does, so ${name} cannot be tried first.`,
-          cure: `Add ${name} in a deployment of its own. Link ${group.name} to it once it is online.`,
-        }),
-      );
-    return [...clones, ...followed];
+  if (outdated.length > 0 && added.length > 0)
+    return [say("agent-without-trials", after.cluster, added, outdated)];
+  return added.flatMap((resource) => {
+    const { essential } = resource;
+    // A new group has no clients to interrupt.
+    if (essential === null || essential.cause === "new-group") return [];
+    return say("new-dependency", after.cluster, resource, essential);
   });
 }
 
-/** A new group has no clients to interrupt. */
-function essentialWarning(cluster: string, { group, name, essential }: NewResource): Refusal[] {
-  if (essential === null || essential.cause === "new-group") return [];
-  const { cause, user } = essential;
-  return [
-    warning(
-      "B-trial",
-      [
-        ["mscs-cluster", cluster],
-        ["group", group],
-        ["resource", name],
-      ],
-      {
-        message: `${user} of group ${group} will restart, and stays down if the new resource ${name} doesn't start`,
-        reason:
-          cause === "disk"
-            ? `${user} depends on ${name}, which may provide its storage, so ${name} cannot be tried while ${user} runs without it.`
-            : `${user} depends on ${name}, and this plan also changes or removes a resource of ${group}, so ${name} cannot be tried first.`,
-        cure: `Add ${name} in a deployment of its own, without the dependency of ${user}. Add the dependency after ${name} has passed its trial.`,
-      },
-    ),
-  ];
+/** A group runs only where its clones do, and they have no trial. Nor does a group that it newly follows. */
+function cloneWarnings(before: MscsPolicy, after: MscsPolicy): RefusalMessage[] {
+  return after.groups.flatMap((group) => {
+    const old = before.groups.find(({ name }) => name === group.name);
+    if (old === undefined) return [];
+    const at = { cluster: after.cluster, name: group.name };
+    const isNew = (name: string, among: readonly { name: string }[]) =>
+      !among.some((item) => item.name === name);
+    const clones = group.resources
+      .filter((resource) => isCloned(resource) && isNew(resource.name, old.resources))
+      .map((resource) => say("new-clone", at, resource));
+    const followed = [...new Set([...(group.dependsOn ?? []), ...(group.runsWith ?? [])])]
+      .filter((name) => isNew(name, before.groups))
+      .map((name) => say("follows-new-group", at, name));
+    return [...clones, ...followed];
+  });
 }

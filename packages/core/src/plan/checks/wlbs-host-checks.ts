@@ -1,191 +1,156 @@
 /** Checks for the hosts of a WLBS cluster: their identity (R6, R8) and their network configuration (R15, R16, R18). */
-import { type Cidr, getOwn, inSubnet, isIpv4, parseCidr, type Refusal } from "../../fleet/index.ts";
+import { type Cidr, defineMessages, getOwn, inSubnet, isIpv4, parseCidr } from "../../fleet/index.ts";
 import { dedicatedIps, nodeNamed, virtualIps } from "../intent-queries.ts";
 import { describeInterfaces } from "../interfaces.ts";
-import { mentioning, type Objects, refusal, warning } from "../refusals.ts";
+import { named, type Objects, type RefusalMessage, refs, refusal, warning } from "../refusals.ts";
 import type { HostIntent, Intent, Inventory, InventoryNode } from "../types.ts";
+import { eachCluster, type Found, hostObjects, type Repeated, repeatedValues } from "./iteration.ts";
 import { whyUnusable } from "./usable-address.ts";
 
 export const hostsMax = 32;
 
+type ReportedAddress = InventoryNode["addresses"][number];
+
+const say = defineMessages({
+  "dedicated-ip-taken": (
+    { address, node }: { address: string; node: string },
+    kind: "wlbs-cluster" | "wlbs-host",
+    other: string,
+  ) =>
+    refusal("R6", [["address", address], ...named("wlbs-host", node)], {
+      message: `Dedicated IP ${address} of ${node} ${kind === "wlbs-cluster" ? `equals the virtual IP of ${other}` : `is also the dedicated IP of ${other}`}`,
+      reason: "A dedicated IP belongs to one host and is never load balanced.",
+      cure: `Set the dedicatedIp of each host to the address that the machine has, and choose virtual IPs that no host has.`,
+      mentions: refs(kind, [other]),
+    }),
+  "host-count": (cluster: string, count: number) =>
+    refusal("R8", [["wlbs-cluster", cluster]], {
+      about: [`${count}`],
+      message: `WLBS cluster ${cluster} has ${count} hosts`,
+      reason: `A cluster has 1 to ${hostsMax} hosts.`,
+      cure: count === 0 ? `Add a host under wlbs.${cluster}.hosts.` : "Split the cluster.",
+    }),
+  "same-host-id": (cluster: string, { value: id, name, other }: Repeated<number>) =>
+    refusal("R8", [["wlbs-cluster", cluster], ...named("wlbs-host", name, other)], {
+      about: [`${id}`],
+      message: `Host ID ${id} of ${cluster} is used by both ${other} and ${name}`,
+      reason: "Each host in a cluster is identified by its host ID.",
+      cure: `Give the host that you added or changed a free ID from 1 to ${hostsMax}.`,
+    }),
+  "unusable-dedicated-ip": (at: HostContext) =>
+    refusal("B-address", objectsOf(at), {
+      about: [at.host.dedicatedIp],
+      message: `Dedicated IP ${at.host.dedicatedIp} of ${at.node} is ${whyUnusable(at.host.dedicatedIp)}`,
+      reason: "Other hosts cannot reach such an address.",
+      cure: `Use the address that ${at.node} has on ${at.host.interface ?? "the cluster's segment"}, with its prefix length.`,
+    }),
+  "dedicated-ipv6": (at: HostContext) =>
+    refusal("B-dedicated-ipv4", objectsOf(at), {
+      message: `Dedicated IP ${at.dip.address} of ${at.node} is not an IPv4 address`,
+      reason: "Hosts send their heartbeats to an IPv4 multicast group, from the dedicated IP.",
+      cure: `Give ${at.node} an IPv4 address on the cluster's segment. Virtual IPs can still be IPv6.`,
+    }),
+  "other-subnet": (at: HostContext, other: string, subnet: Cidr) =>
+    refusal("R15", objectsOf(at), {
+      message: `${at.node} (${at.dip.address}) is not in the same subnet as ${other} (${subnet.address}/${subnet.prefixLength}), although both are in cluster ${at.cluster}`,
+      reason: "Every host must see every packet, so all hosts must be on the same segment (KB 232711).",
+      cure: "Correct the dedicatedIp of the host that you added or changed. If that machine is on another segment, it needs a cluster of its own.",
+    }),
+  "not-on-interface": (at: HostContext, known: InventoryNode) =>
+    refusal("R15", objectsOf(at), {
+      message: `Dedicated IP ${at.dip.address} is not on ${at.host.interface} of ${at.node}, which has ${describeInterfaces(known)}`,
+      reason:
+        "The hosts of a cluster communicate over the cluster interface, using their dedicated IPs (KB 232711).",
+      cure: known.addresses.some(({ address }) => address === at.dip.address)
+        ? `Remove the interface field from ${at.node}. Bulkhead then uses the interface that has the dedicated IP.`
+        : `Configure ${at.dip.address} on ${at.node}, or correct dedicatedIp in the fleet file.`,
+    }),
+  "other-prefix": (at: HostContext, { address, prefixLength, interface: nic }: ReportedAddress) =>
+    warning("R15", objectsOf(at), {
+      message: `Dedicated IP ${address} is /${prefixLength} on ${nic} of ${at.node}, but /${at.dip.prefixLength} in the fleet file`,
+      reason: "Bulkhead does not configure dedicated IPs, so the prefix length on the machine applies.",
+      cure: `Set dedicatedIp: ${address}/${prefixLength}, or correct the address on the machine.`,
+    }),
+  "dynamic-address": (at: HostContext) =>
+    warning("R16", objectsOf(at), {
+      message: `Dedicated IP ${at.dip.address} of ${at.node} was assigned by DHCP on ${at.host.interface}`,
+      reason: "If the DHCP lease expires, the host drops out of the cluster (KB 170771).",
+      cure: `Configure ${at.dip.address} statically on ${at.node}, or reserve it and stop DHCP on ${at.host.interface}.`,
+    }),
+  "vip-on-machine": (at: HostContext, { address, prefixLength }: Cidr) =>
+    warning("R18", objectsOf(at, address), {
+      message: `Virtual IP ${address}/${prefixLength} is configured directly on ${at.host.interface} of ${at.node}`,
+      reason:
+        "The kernel may use it as the source address of outgoing connections, and the replies would be load balanced to other hosts (KB 198888).",
+      cure: `Remove ${address} from the network configuration of ${at.node}. The agent adds it automatically.`,
+    }),
+});
+
 /** R6: dedicated IPs are pairwise distinct and none is a virtual IP. */
-export function checkR6(intent: Intent): Refusal[] {
+export function checkR6(intent: Intent): RefusalMessage[] {
   const vips = new Map(virtualIps(intent).map(({ address, cluster }) => [address, cluster]));
   const owners = new Map<string, string>();
-  return dedicatedIps(intent).flatMap(({ address, node }) => {
-    const cluster = vips.get(address);
-    const other = owners.get(address);
-    owners.set(address, node);
-    if (cluster !== undefined)
-      return [
-        mentioning(dedicatedIpConflict({ address, node }, `equals the virtual IP of ${cluster}`), [
-          ["wlbs-cluster", cluster],
-        ]),
-      ];
-    return other === undefined
-      ? []
-      : [
-          mentioning(dedicatedIpConflict({ address, node }, `is also the dedicated IP of ${other}`), [
-            ["wlbs-host", other],
-          ]),
-        ];
-  });
-}
-
-function dedicatedIpConflict({ address, node }: { address: string; node: string }, clash: string): Refusal {
-  const objects: Objects = [
-    ["address", address],
-    ["wlbs-host", node],
-  ];
-  return refusal("R6", objects, {
-    message: `Dedicated IP ${address} of ${node} ${clash}`,
-    reason: "A dedicated IP belongs to one host and is never load balanced.",
-    cure: `Set the dedicatedIp of each host to the address that the machine has, and choose virtual IPs that no host has.`,
+  return dedicatedIps(intent).flatMap((dip) => {
+    const cluster = vips.get(dip.address);
+    const other = owners.get(dip.address);
+    owners.set(dip.address, dip.node);
+    if (cluster !== undefined) return say("dedicated-ip-taken", dip, "wlbs-cluster", cluster);
+    return other === undefined ? [] : say("dedicated-ip-taken", dip, "wlbs-host", other);
   });
 }
 
 /** R8: 1 to 32 hosts with distinct host IDs; gaps are allowed. The parser checks the range of each ID. */
-export function checkR8(intent: Intent): Refusal[] {
-  return Object.entries(intent.wlbs).flatMap(([cluster, { hosts }]) => {
+export function checkR8(intent: Intent): RefusalMessage[] {
+  return eachCluster(intent, (cluster, { hosts }) => {
     const count = Object.keys(hosts).length;
-    const size = count >= 1 && count <= hostsMax ? [] : [sizeRefusal(cluster, count)];
-    const owners = new Map<number, string>();
-    const duplicates = Object.entries(hosts).flatMap(([node, { id }]) => {
-      const other = owners.get(id);
-      owners.set(id, node);
-      return other === undefined ? [] : [duplicateId(cluster, { id, node, other })];
-    });
-    return [...size, ...duplicates];
-  });
-}
-
-function sizeRefusal(cluster: string, count: number): Refusal {
-  return refusal("R8", [["wlbs-cluster", cluster]], {
-    about: [`${count}`],
-    message: `WLBS cluster ${cluster} has ${count} hosts`,
-    reason: `A cluster has 1 to ${hostsMax} hosts.`,
-    cure: count === 0 ? `Add a host under wlbs.${cluster}.hosts.` : "Split the cluster.",
-  });
-}
-
-function duplicateId(cluster: string, clash: { id: number; node: string; other: string }): Refusal {
-  const objects: Objects = [
-    ["wlbs-cluster", cluster],
-    ["wlbs-host", clash.node],
-    ["wlbs-host", clash.other],
-  ];
-  return refusal("R8", objects, {
-    about: [`${clash.id}`],
-    message: `Host ID ${clash.id} of ${cluster} is used by both ${clash.other} and ${clash.node}`,
-    reason: "Each host in a cluster is identified by its host ID.",
-    cure: `Give the host that you added or changed a free ID from 1 to ${hostsMax}.`,
+    const repeated = repeatedValues(Object.entries(hosts).map(([node, { id }]) => [node, id]));
+    return [
+      ...(count >= 1 && count <= hostsMax ? [] : [say("host-count", cluster, count)]),
+      ...repeated.map((id) => say("same-host-id", cluster, id)),
+    ];
   });
 }
 
 /** A dedicated IP must be a valid IPv4 host address, because heartbeats are sent from it by IPv4 multicast. */
-export function checkDedicatedIps(intent: Intent): Refusal[] {
-  return eachHost(intent, ({ cluster, node, host, dip }) => {
-    const because = whyUnusable(host.dedicatedIp);
-    if (because !== null)
-      return [
-        refusal("B-address", objectsOf(cluster, node, dip.address), {
-          about: [host.dedicatedIp],
-          message: `Dedicated IP ${host.dedicatedIp} of ${node} is ${because}`,
-          reason: "Other hosts cannot reach such an address.",
-          cure: `Use the address that ${node} has on ${host.interface ?? "the cluster's segment"}, with its prefix length.`,
-        }),
-      ];
-    if (isIpv4(dip.address)) return [];
-    return [
-      refusal("B-dedicated-ipv4", objectsOf(cluster, node, dip.address), {
-        message: `Dedicated IP ${dip.address} of ${node} is not an IPv4 address`,
-        reason: "Hosts send their heartbeats to an IPv4 multicast group, from the dedicated IP.",
-        cure: `Give ${node} an IPv4 address on the cluster's segment. Virtual IPs can still be IPv6.`,
-      }),
-    ];
+export function checkDedicatedIps(intent: Intent): RefusalMessage[] {
+  return eachHost(intent, (at) => {
+    if (whyUnusable(at.host.dedicatedIp) !== null) return say("unusable-dedicated-ip", at);
+    return isIpv4(at.dip.address) ? [] : say("dedicated-ipv6", at);
   });
 }
 
 /** R15: all hosts are in one subnet, and the inventory shows each dedicated IP on the named interface. */
-export function checkR15(intent: Intent, inventory: Inventory): Refusal[] {
-  return eachHost(intent, ({ cluster, node, host, dip }) => {
-    const first = Object.entries(getOwn(intent.wlbs, cluster)?.hosts ?? {})[0];
-    const subnet = parseCidr(first?.[1].dedicatedIp ?? "");
-    if (subnet !== null && !inSubnet(dip.address, subnet))
-      return [offSegment(cluster, { node, dip, other: first?.[0] ?? "", subnet })];
-    const known = nodeNamed(inventory, node);
+export function checkR15(intent: Intent, inventory: Inventory): RefusalMessage[] {
+  return eachHost(intent, (at) => {
+    const [first] = Object.entries(getOwn(intent.wlbs, at.cluster)?.hosts ?? {});
+    const subnet = first && parseCidr(first[1].dedicatedIp);
+    if (subnet && !inSubnet(at.dip.address, subnet)) return say("other-subnet", at, first[0], subnet);
+    const known = nodeNamed(inventory, at.node);
     // `checkHostInterfaces` reports hosts that have no interface.
-    if (known === undefined || host.interface === null) return [];
-    const at = reportedAddress(known, host, dip);
-    if (at === undefined) return [notOnInterface(cluster, { node: known, nic: host.interface, dip })];
-    return at.prefixLength === dip.prefixLength ? [] : [prefixMismatch(cluster, { node, dip, at })];
-  });
-}
-
-function offSegment(cluster: string, at: { node: string; dip: Cidr; other: string; subnet: Cidr }): Refusal {
-  return refusal("R15", objectsOf(cluster, at.node, at.dip.address), {
-    message: `${at.node} (${at.dip.address}) is not in the same subnet as ${at.other} (${at.subnet.address}/${at.subnet.prefixLength}), although both are in cluster ${cluster}`,
-    reason: "Every host must see every packet, so all hosts must be on the same segment (KB 232711).",
-    cure: "Correct the dedicatedIp of the host that you added or changed. If that machine is on another segment, it needs a cluster of its own.",
-  });
-}
-
-function notOnInterface(cluster: string, at: { node: InventoryNode; nic: string; dip: Cidr }): Refusal {
-  const { node, nic, dip } = at;
-  return refusal("R15", objectsOf(cluster, node.name, dip.address), {
-    message: `Dedicated IP ${dip.address} is not on ${nic} of ${node.name}, which has ${describeInterfaces(node)}`,
-    reason:
-      "The hosts of a cluster communicate over the cluster interface, using their dedicated IPs (KB 232711).",
-    cure: node.addresses.some(({ address }) => address === dip.address)
-      ? `Remove the interface field from ${node.name}. Bulkhead then uses the interface that has the dedicated IP.`
-      : `Configure ${dip.address} on ${node.name}, or correct dedicatedIp in the fleet file.`,
-  });
-}
-
-function prefixMismatch(
-  cluster: string,
-  at: { node: string; dip: Cidr; at: { interface: string; prefixLength: number } },
-): Refusal {
-  const { address, prefixLength } = at.dip;
-  return warning("R15", objectsOf(cluster, at.node, address), {
-    message: `Dedicated IP ${address} is /${at.at.prefixLength} on ${at.at.interface} of ${at.node}, but /${prefixLength} in the fleet file`,
-    reason: "Bulkhead does not configure dedicated IPs, so the prefix length on the machine applies.",
-    cure: `Set dedicatedIp: ${address}/${at.at.prefixLength}, or correct the address on the machine.`,
+    if (known === undefined || at.host.interface === null) return [];
+    const reported = reportedAddress(inventory, at);
+    if (reported === undefined) return say("not-on-interface", at, known);
+    return reported.prefixLength === at.dip.prefixLength ? [] : say("other-prefix", at, reported);
   });
 }
 
 /** R16: the dedicated IP should be static. Checked only if the agent reports whether it is. */
-export function checkR16(intent: Intent, inventory: Inventory): Refusal[] {
-  return eachHost(intent, ({ cluster, node, host, dip }) => {
-    const known = nodeNamed(inventory, node);
-    if (known === undefined || reportedAddress(known, host, dip)?.isDynamic !== true) return [];
-    return [
-      warning("R16", objectsOf(cluster, node, dip.address), {
-        message: `Dedicated IP ${dip.address} of ${node} was assigned by DHCP on ${host.interface}`,
-        reason: "If the DHCP lease expires, the host drops out of the cluster (KB 170771).",
-        cure: `Configure ${dip.address} statically on ${node}, or reserve it and stop DHCP on ${host.interface}.`,
-      }),
-    ];
-  });
+export function checkR16(intent: Intent, inventory: Inventory): RefusalMessage[] {
+  return eachHost(intent, (at) =>
+    reportedAddress(inventory, at)?.isDynamic ? say("dynamic-address", at) : [],
+  );
 }
 
 /**
  * R18: a host's outgoing connections must use the dedicated IP. The agent adds virtual IPs without a subnet, so the kernel never
  * picks one as the source address. A virtual IP that has a subnet must have been configured on the machine.
  */
-export function checkR18(intent: Intent, inventory: Inventory): Refusal[] {
+export function checkR18(intent: Intent, inventory: Inventory): RefusalMessage[] {
   const vips = new Set(virtualIps(intent).map(({ address }) => address));
-  return eachHost(intent, ({ cluster, node, host }) =>
-    (nodeNamed(inventory, node)?.addresses ?? [])
-      .filter((at) => at.interface === host.interface && vips.has(at.address) && hasSubnet(at))
-      .map(({ address, prefixLength }) =>
-        warning("R18", objectsOf(cluster, node, address), {
-          message: `Virtual IP ${address}/${prefixLength} is configured directly on ${host.interface} of ${node}`,
-          reason:
-            "The kernel may use it as the source address of outgoing connections, and the replies would be load balanced to other hosts (KB 198888).",
-          cure: `Remove ${address} from the network configuration of ${node}. The agent adds it automatically.`,
-        }),
-      ),
+  return eachHost(intent, (at) =>
+    interfaceAddresses(inventory, at)
+      .filter((held) => vips.has(held.address) && hasSubnet(held))
+      .map((held) => say("vip-on-machine", at, held)),
   );
 }
 
@@ -200,8 +165,8 @@ interface HostContext {
   dip: Cidr;
 }
 
-function eachHost(intent: Intent, check: (at: HostContext) => Refusal[]): Refusal[] {
-  return Object.entries(intent.wlbs).flatMap(([cluster, { hosts }]) =>
+function eachHost(intent: Intent, check: (at: HostContext) => Found): RefusalMessage[] {
+  return eachCluster(intent, (cluster, { hosts }) =>
     Object.entries(hosts).flatMap(([node, host]) => {
       const dip = parseCidr(host.dedicatedIp);
       return dip === null ? [] : check({ cluster, node, host, dip });
@@ -209,18 +174,14 @@ function eachHost(intent: Intent, check: (at: HostContext) => Refusal[]): Refusa
   );
 }
 
-function reportedAddress(
-  known: InventoryNode,
-  host: HostIntent,
-  dip: Cidr,
-): InventoryNode["addresses"][number] | undefined {
-  return known.addresses.find((at) => at.interface === host.interface && at.address === dip.address);
+function interfaceAddresses(inventory: Inventory, { node, host }: HostContext): ReportedAddress[] {
+  return nodeNamed(inventory, node)?.addresses.filter((at) => at.interface === host.interface) ?? [];
 }
 
-function objectsOf(cluster: string, node: string, address: string): Objects {
-  return [
-    ["wlbs-cluster", cluster],
-    ["wlbs-host", node],
-    ["address", address],
-  ];
+function reportedAddress(inventory: Inventory, at: HostContext): ReportedAddress | undefined {
+  return interfaceAddresses(inventory, at).find(({ address }) => address === at.dip.address);
+}
+
+function objectsOf({ cluster, node, dip }: HostContext, address = dip.address): Objects {
+  return hostObjects(cluster, node, address);
 }

@@ -1,9 +1,27 @@
 /** The uses of each address, and how to undo the edit that added one. */
-import { getOwn, groupBy, inSubnet, isIpv4, parseCidr, type Service } from "../../fleet/index.ts";
+import {
+  type Cidr,
+  defineMessages,
+  getOwn,
+  groupBy,
+  inSubnet,
+  isIpv4,
+  type Message,
+  parseCidr,
+  type Service,
+} from "../../fleet/index.ts";
 import { fenceDevicesOf, fenceTarget } from "../../mscs/index.ts";
 import { agentClaims } from "../checks/address-conflicts.ts";
+import { hostObjects, resourceObjects } from "../checks/iteration.ts";
 import { hasSubnet } from "../checks/wlbs-host-checks.ts";
-import { bareAddress, dedicatedIps, nodeNamed, nodeRoles, virtualIps } from "../intent-queries.ts";
+import {
+  bareAddress,
+  dedicatedIps,
+  floatingAddresses,
+  nodeNamed,
+  nodeRoles,
+  virtualIps,
+} from "../intent-queries.ts";
 import { isOwnAddress } from "../static-addresses.ts";
 import type { Intent, InventoryNode } from "../types.ts";
 import { compareUses, type DeclaredUse, type Fleet, type Use } from "./use.ts";
@@ -14,6 +32,36 @@ interface AddressUse extends DeclaredUse {
   /** The host whose dedicated IP it is. */
   host?: string;
 }
+
+type ResourcePlace = { cluster: string; group: string; name: string };
+
+const say = defineMessages({
+  vip: (cluster: string) => `a virtual IP of cluster ${cluster}`,
+  "dedicated-ip": (node: string, cluster: string) => `the dedicated IP of ${node} in cluster ${cluster}`,
+  resource: (name: string, group: string, pair: string) =>
+    `the address of resource ${name} of group ${group} in pair ${pair}`,
+  fence: (node: string, pair: string) => `the fence address of ${node} in pair ${pair}`,
+  held: (node: string, nic: string) => `an address of node ${node} (${nic})`,
+
+  "remove-vip": (vip: string, cluster: string) =>
+    `Remove ${vip} from wlbs.${cluster}.vips, or replace it with a free address.`,
+  "replace-vip": (vip: string, cluster: string) =>
+    `Replace ${vip} with a free address in wlbs.${cluster}.vips.`,
+  "restore-vip": (vip: string, cluster: string, former: string) =>
+    `Change ${vip} back to ${former} in wlbs.${cluster}.vips.`,
+  "restore-dedicated-ip": (node: string, former: string) =>
+    `Change the dedicatedIp of ${node} back to ${former}.`,
+  "use-own-address": (node: string, own: string | null) =>
+    `Set the dedicatedIp of ${node} to ${own ? `its own address, ${own}` : "its own address"}.`,
+  "restore-address": ({ name, group }: ResourcePlace, { address, prefixLength }: Cidr) =>
+    `Change the address of resource ${name} of group ${group} back to ${address}/${prefixLength}.`,
+  "restore-parameters": ({ name, group }: ResourcePlace) =>
+    `Change the address of resource ${name} of group ${group} back to its deployed value.`,
+  "choose-address": ({ name, group }: ResourcePlace) =>
+    `Choose a free address for resource ${name} of group ${group}.`,
+  "remove-leftover": (node: string) =>
+    `If nothing on ${node} uses the address any more, remove it there and plan again.`,
+});
 
 export function addressUses(fleet: Fleet): Use[] {
   const { intent, inventory, deployed } = fleet;
@@ -44,7 +92,7 @@ function vipUses(source: Intent, { deployed }: Fleet): AddressUse[] {
   return virtualIps(source).map(({ address, cluster }) => ({
     subject: address,
     tier: "wlbs",
-    role: `a virtual IP of cluster ${cluster}`,
+    role: say("vip", cluster),
     path: ["wlbs", cluster, "vips", address],
     objects: [["wlbs-cluster", cluster]],
     // The agent adds a virtual IP without a subnet, so one with a subnet is the machine's own unless it is deployed.
@@ -55,7 +103,11 @@ function vipUses(source: Intent, { deployed }: Fleet): AddressUse[] {
   }));
 }
 
-function removeVip(draft: Intent, deployed: Intent, at: { address: string; cluster: string }): string | null {
+function removeVip(
+  draft: Intent,
+  deployed: Intent,
+  at: { address: string; cluster: string },
+): Message | null {
   const { address, cluster } = at;
   const wlbs = getOwn(draft.wlbs, cluster);
   if (!wlbs) return null;
@@ -65,24 +117,18 @@ function removeVip(draft: Intent, deployed: Intent, at: { address: string; clust
   );
   const former = missing.find((vip) => isIpv4(bareAddress(vip)) === isIpv4(address)) ?? missing[0];
   wlbs.vips = wlbs.vips.flatMap((vip) => (bareAddress(vip) === address ? (former ?? []) : vip));
-  if (former === undefined)
-    return wlbs.vips.length > 0
-      ? `Remove ${address} from wlbs.${cluster}.vips, or replace it with a free address.`
-      : `Replace ${address} with a free address in wlbs.${cluster}.vips.`;
+  if (former === undefined) return say(wlbs.vips.length > 0 ? "remove-vip" : "replace-vip", address, cluster);
   for (const rule of Object.values(wlbs.rules)) if (rule.vip === address) rule.vip = bareAddress(former);
-  return `Change ${address} back to ${former} in wlbs.${cluster}.vips.`;
+  return say("restore-vip", address, cluster, former);
 }
 
 function dedicatedUses(source: Intent, fleet: Fleet): AddressUse[] {
   return dedicatedIps(source).map(({ address, node, cluster }) => ({
     subject: address,
     tier: "wlbs",
-    role: `the dedicated IP of ${node} in cluster ${cluster}`,
+    role: say("dedicated-ip", node, cluster),
     path: ["wlbs", cluster, "hosts", node, "dedicatedIp"],
-    objects: [
-      ["wlbs-cluster", cluster],
-      ["wlbs-host", node],
-    ],
+    objects: hostObjects(cluster, node),
     host: node,
     explains: ({ name }) => name === node,
     undo: (draft) => resetDedicatedIp(draft, fleet, { node, cluster }),
@@ -93,14 +139,14 @@ function resetDedicatedIp(
   draft: Intent,
   { deployed, inventory }: Fleet,
   { node, cluster }: { node: string; cluster: string },
-): string | null {
+): Message | null {
   const hosts = getOwn(draft.wlbs, cluster)?.hosts;
   const host = getOwn(hosts, node);
   if (!hosts || !host) return null;
   const former = getOwn(getOwn(deployed.wlbs, cluster)?.hosts, node);
   if (former) {
     Object.assign(host, { dedicatedIp: former.dedicatedIp, interface: former.interface });
-    return `Change the dedicatedIp of ${node} back to ${former.dedicatedIp}.`;
+    return say("restore-dedicated-ip", node, former.dedicatedIp);
   }
   const subnet = parseCidr(host.dedicatedIp);
   const own = nodeNamed(inventory, node)?.addresses.find(
@@ -109,39 +155,23 @@ function resetDedicatedIp(
   // A placeholder that conflicts with nothing keeps the host in the draft, so that its other errors are still found.
   host.dedicatedIp = own ? `${own.address}/${own.prefixLength}` : node;
   if (own) host.interface = own.interface;
-  return `Set the dedicatedIp of ${node} to ${own ? `its own address, ${host.dedicatedIp}` : "its own address"}.`;
-}
-
-interface ResourcePlace {
-  cluster: string;
-  group: string;
-  name: string;
+  return say("use-own-address", node, own ? host.dedicatedIp : null);
 }
 
 function resourceUses(source: Intent, { deployed, inventory }: Fleet): AddressUse[] {
   const use = (address: string, at: ResourcePlace, field: string[]): AddressUse => ({
     subject: address,
     tier: "mscs",
-    role: `the address of resource ${at.name} of group ${at.group} in pair ${at.cluster}`,
+    role: say("resource", at.name, at.group, at.cluster),
     path: ["mscs", at.cluster, "groups", at.group, "resources", at.name, ...field],
-    objects: [
-      ["mscs-cluster", at.cluster],
-      ["group", at.group],
-      ["resource", at.name],
-    ],
+    objects: resourceObjects({ cluster: at.cluster, name: at.group }, at.name),
     explains: (node) =>
       (getOwn(source.mscs, at.cluster)?.nodes.includes(node.name) ?? false) &&
       (source === deployed || !isOwnAddress(inventory, node, address)),
     undo: (draft) => resetResource(draft, deployed, at),
   });
-  const plain = Object.entries(source.mscs).flatMap(([cluster, { groups }]) =>
-    Object.entries(groups).flatMap(([group, { resources }]) =>
-      resources.flatMap((resource) =>
-        resource.type === "ipAddress"
-          ? [use(resource.address, { cluster, group, name: resource.name }, ["address"])]
-          : [],
-      ),
-    ),
+  const plain = floatingAddresses(source).map(({ address, cluster, group, resource }) =>
+    use(address, { cluster, group, name: resource }, ["address"]),
   );
   const claims = agentClaims(source);
   const agents = claims.map(({ address, cluster, group, resource, parameter }) =>
@@ -157,25 +187,24 @@ function resourceUses(source: Intent, { deployed, inventory }: Fleet): AddressUs
   });
 }
 
-function resetResource(draft: Intent, deployed: Intent, at: ResourcePlace): string | null {
+function resetResource(draft: Intent, deployed: Intent, at: ResourcePlace): Message | null {
   const group = getOwn(getOwn(draft.mscs, at.cluster)?.groups, at.group);
   if (!group) return null;
   const former = getOwn(getOwn(deployed.mscs, at.cluster)?.groups, at.group)?.resources.find(
     ({ name }) => name === at.name,
   );
   const resource = group.resources.find(({ name }) => name === at.name);
-  const what = `resource ${at.name} of group ${at.group}`;
   if (resource?.type === "ipAddress" && former?.type === "ipAddress") {
     const { address, prefixLength } = former;
     Object.assign(resource, { address, prefixLength, interface: former.interface });
-    return `Change the address of ${what} back to ${address}/${prefixLength}.`;
+    return say("restore-address", at, former);
   }
   if (resource?.type === "ocf" && former?.type === "ocf") {
     resource.parameters = former.parameters;
-    return `Change the address of ${what} back to its deployed value.`;
+    return say("restore-parameters", at);
   }
   group.resources = group.resources.filter((each) => each !== resource);
-  return `Choose a free address for ${what}.`;
+  return say("choose-address", at);
 }
 
 function fenceUses({ mscs }: Intent): DeclaredUse[] {
@@ -184,7 +213,7 @@ function fenceUses({ mscs }: Intent): DeclaredUse[] {
       const hosts = new Set(
         fenceDevicesOf(fencing).flatMap((device) => fenceTarget(device, node).host ?? []),
       );
-      const role = `the fence address of ${node} in pair ${cluster}`;
+      const role = say("fence", node, cluster);
       const path = ["mscs", cluster, "fencing"];
       return [...hosts].map((subject) => ({
         subject,
@@ -215,14 +244,10 @@ function heldUses({ intent, inventory, deployed }: Fleet, declared: readonly Add
           subject: address,
           state: "current",
           tier,
-          role: `an address of node ${name} (${nic})`,
+          role: say("held", name, nic),
           path: null,
           objects: [["node", name]],
-          ...(isLeftover
-            ? {
-                alternative: `If nothing on ${name} uses the address any more, remove it there and plan again.`,
-              }
-            : {}),
+          ...(isLeftover && { alternative: say("remove-leftover", name) }),
         };
       }),
   );

@@ -1,5 +1,5 @@
 /** A use of a machine or an address, in the fleet file, in the deployed plan, or on a machine. */
-import type { ConflictingUse } from "../../fleet/index.ts";
+import { type ConflictingUse, type Message, messageKey } from "../../fleet/index.ts";
 import type { Objects } from "../refusals.ts";
 import type { Intent, Inventory } from "../types.ts";
 
@@ -10,9 +10,11 @@ export interface Fleet {
   deployed: Intent;
 }
 
-export interface Use extends Omit<ConflictingUse, "isNew" | "line"> {
+export interface Use extends Pick<ConflictingUse, "tier" | "path"> {
   /** The machine's name, or the address. */
   subject: string;
+  /** Also identifies the use, so its arguments are only names. */
+  role: Message;
   /** `new`: only in the fleet file. `former`: only in the deployed plan. `current`: in both, or found on a machine. */
   state: "new" | "current" | "former";
   objects: Objects;
@@ -21,9 +23,9 @@ export interface Use extends Omit<ConflictingUse, "isNew" | "line"> {
   /** A daemon that Bulkhead did not set up. */
   isDaemon?: true;
   /** Takes a new use out of `draft`, or puts a former one back. Returns the instruction for doing so in the fleet file. */
-  undo?(draft: Intent): string | null;
+  undo?(draft: Intent): Message | null;
   /** Another way forward, if this use is in the way and stopping it harms no service. */
-  alternative?: string;
+  alternative?: Message;
 }
 
 export type DeclaredUse = Omit<Use, "state">;
@@ -32,9 +34,9 @@ export type DeclaredUse = Omit<Use, "state">;
 export function compareUses<T extends DeclaredUse>(
   wanted: readonly T[],
   deployed: readonly T[],
-  restore: (use: T, draft: Intent) => string | null = () => null,
+  restore: (use: T, draft: Intent) => Message | null = () => null,
 ): (T & Use)[] {
-  const byKey = (uses: readonly T[]) => new Map(uses.map((use) => [`${use.subject} ${use.role}`, use]));
+  const byKey = (uses: readonly T[]) => new Map(uses.map((use) => [use.subject + messageKey(use.role), use]));
   const [now, before] = [byKey(wanted), byKey(deployed)];
   return [
     ...[...now].map(([key, use]) => ({ ...use, state: before.has(key) ? "current" : "new" }) as const),

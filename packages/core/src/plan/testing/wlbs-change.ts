@@ -1,5 +1,5 @@
 /** Test helpers that modify the WLBS cluster of the sample fleet. */
-import type { Refusal } from "../../fleet/index.ts";
+import { type Refusal, render } from "../../fleet/index.ts";
 import { checkPlacement } from "../index.ts";
 import type { Intent, Inventory, InventoryNode, RuleIntent, WlbsIntent } from "../types.ts";
 import { sampleIntent, sampleInventory, sampleRuleIntent } from "./sample.ts";
@@ -12,7 +12,7 @@ export function refusalsAfter(change: Change): Refusal[] {
   const intent = sampleIntent();
   const inventory = sampleInventory();
   change(intent.wlbs.web ?? missing("cluster web"), inventory, intent);
-  return checkPlacement(intent, inventory);
+  return checkPlacement(intent, inventory).map(render);
 }
 
 export const host = (web: WlbsIntent, node: string): WlbsIntent["hosts"][string] =>
