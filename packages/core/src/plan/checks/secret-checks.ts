@@ -111,7 +111,7 @@ const say = defineMessages({
     }),
   "masked-secret": (value: Value) =>
     refusal("B-secret", value.site.objects, {
-      about: [fieldText(value)],
+      about: [value.site.title.args.join(), value.kind, value.key],
       message: `${fieldText(value)} has ${mask} in place of a secret`,
       reason:
         "The file is a copy in which secrets are hidden. The nodes would use the asterisks as the password.",
