@@ -20,12 +20,10 @@ export function outdatedServerProblems(
   policy: NodePolicy | null,
 ): Problem[] {
   if (found.length === 0) return [];
-  const servers =
-    policy?.service === "wlbs"
-      ? ofHost(policy.wlbs, found)
-      : policy?.service === "mscs"
-        ? ofPair(policy.mscs, found)
-        : [];
+  const servers = [
+    ...(policy?.service === "wlbs" ? ofHost(policy.wlbs, found) : []),
+    ...(policy?.service === "mscs" ? ofPair(policy.mscs, found) : []),
+  ];
   return servers.map(({ key, server, processes }) =>
     createProblem("server-outdated", place, {
       key: `old code ${node} ${key}`,

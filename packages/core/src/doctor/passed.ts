@@ -27,14 +27,10 @@ export function passedChecks(
   covered: readonly Place["kind"][],
 ): string[] {
   const found = new Set(risks.map(({ code }) => code));
-  const unchecked = new Set(
-    risks.filter(({ severity }) => severity === "unchecked").map(({ place }) => place.kind),
-  );
+  const unchecked = risks.filter(({ severity }) => severity === "unchecked").map(({ place }) => place.kind);
   return checks
-    .filter(
-      ([, kinds]) =>
-        kinds.some((kind) => covered.includes(kind)) && !kinds.some((kind) => unchecked.has(kind)),
-    )
+    .filter(([, kinds]) => kinds.some((kind) => covered.includes(kind)))
+    .filter(([, kinds]) => !kinds.some((kind) => unchecked.includes(kind)))
     .filter(([, , ...codes]) => !codes.some((code) => found.has(code)))
     .map(([result]) => result);
 }

@@ -14,10 +14,8 @@ export function survivalOf(
   if (state === "unknown" || pair?.isUnknown) return "unknown";
   // Such a machine passes its checks until it has to write.
   const cannotWrite = problems
-    .filter(
-      ({ code, severity }) =>
-        severity === "error" && (code === "disk-nearly-full" || code === "disk-stalled"),
-    )
+    .filter(({ code }) => code === "disk-nearly-full" || code === "disk-stalled")
+    .filter(({ severity }) => severity === "error")
     .flatMap((problem) => problem.nodes);
   const possible = nodes
     .filter(({ node }) => !cannotWrite.includes(node))

@@ -1,10 +1,7 @@
-/**
- * Builds the initial state of a what-if, either from the live pair or from its policy with everything
- * healthy.
- */
+/** Builds the initial state of a what-if, from the live pair or from its policy with everything healthy. */
 
 import { fenceOrder, watchdogId } from "../fencing/devices.ts";
-import type { ClusterView, GroupView, NodeView, ResourceView } from "../live/view.ts";
+import type { ClusterView, GroupView, ResourceView } from "../live/view.ts";
 import { hasOwner } from "../resources/runs.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
 import type { PairState } from "./prediction.ts";
@@ -15,15 +12,15 @@ import type { PairState } from "./prediction.ts";
  */
 export function stateOf(policy: MscsPolicy, view: ClusterView): PairState {
   const groups = view.groups.filter((group) => policy.groups.some((item) => item.name === group.name));
+  const ownerOf = (group: string) => groups.find(({ name }) => name === group)?.owner ?? null;
   return {
-    nodes: policy.nodes.map(({ node }) => ({
-      name: node,
-      state: stateOfNode(view.nodes.find((item) => item.name === node)),
-    })),
+    nodes: policy.nodes.map(({ node }) => {
+      const state = view.nodes.find(({ name }) => name === node)?.state;
+      return { name: node, state: state === "up" || state === "paused" ? state : "down" };
+    }),
     hasWitness: view.witness.votes ?? view.witnessVotes ?? false,
-    owners: Object.fromEntries(policy.groups.map((group) => [group.name, ownerIn(groups, group.name)])),
+    owners: Object.fromEntries(policy.groups.map(({ name }) => [name, ownerOf(name)])),
     failCounts: groups.flatMap(failCountsOf),
-    ...hardFailuresOf(groups),
     ...unsuitableNodesOf(groups),
     orderedOffline: groups.flatMap(orderedOfflineIn),
     deadNetworks: view.networks
@@ -60,15 +57,6 @@ function firstOwner({ nodes }: MscsPolicy, group: MscsGroup): string | null {
   return group.preferredOwners[0] ?? nodes[0].node;
 }
 
-function stateOfNode(node: NodeView | undefined): "up" | "paused" | "down" {
-  if (node?.state === "up") return "up";
-  return node?.state === "paused" ? "paused" : "down";
-}
-
-function ownerIn(groups: readonly GroupView[], name: string): string | null {
-  return groups.find((group) => group.name === name)?.owner ?? null;
-}
-
 /** Pacemaker counts failures per node. If an agent reports only the total, it is attributed to the owner. */
 function failCountsOf(group: GroupView): PairState["failCounts"] {
   return group.resources.flatMap(({ name, owner, failCount, failedOn }) => {
@@ -88,34 +76,24 @@ export function failuresOnOwner({ owner, failCount, failedOn = [] }: ResourceVie
   return failedOn.length === 0 ? failCount : (failedOn.find(({ node }) => node === owner)?.count ?? 0);
 }
 
-/** Omits the key if there are none, because older agents reject it. */
-function hardFailuresOf(groups: readonly GroupView[]): Pick<PairState, "hardFailures"> {
-  const found = groups.flatMap((group) =>
-    group.resources.flatMap(({ name, failedOn = [] }) =>
-      failedOn
-        .filter(({ hard }) => hard !== null)
-        .map(({ node, hard }) => ({
-          node,
-          resource: `${group.name}/${name}`,
-          isEverywhere: hard === "everywhere",
-        })),
-    ),
+/** Omits empty lists, because older agents reject their keys. */
+function unsuitableNodesOf(groups: readonly GroupView[]): Partial<PairState> {
+  const resources = groups.flatMap((group) =>
+    group.resources.map((view) => ({ ...view, resource: `${group.name}/${view.name}` })),
   );
-  return found.length === 0 ? {} : { hardFailures: found };
-}
-
-function unsuitableNodesOf(groups: readonly GroupView[]): Pick<PairState, "unpromotable" | "withoutGateway"> {
-  const unpromotable = groups.flatMap((group) =>
-    group.resources.flatMap(({ name, instances = [] }) =>
-      instances
-        .filter(({ canBePromoted }) => canBePromoted === false)
-        .map(({ node }) => ({ node, resource: `${group.name}/${name}` })),
-    ),
+  const hardFailures = resources.flatMap(({ resource, failedOn = [] }) =>
+    failedOn
+      .filter(({ hard }) => hard !== null)
+      .map(({ node, hard }) => ({ node, resource, isEverywhere: hard === "everywhere" })),
+  );
+  const unpromotable = resources.flatMap(({ resource, instances = [] }) =>
+    instances.filter(({ canBePromoted }) => canBePromoted === false).map(({ node }) => ({ node, resource })),
   );
   const withoutGateway = groups.flatMap(({ name, gateways = [] }) =>
     gateways.filter(({ isReachable }) => isReachable === false).map(({ node }) => ({ node, group: name })),
   );
   return {
+    ...(hardFailures.length > 0 && { hardFailures }),
     ...(unpromotable.length > 0 && { unpromotable }),
     ...(withoutGateway.length > 0 && { withoutGateway }),
   };

@@ -23,24 +23,33 @@ export interface Membership {
 export function membershipAfter(policy: MscsPolicy, state: PairState, event: WhatIfEvent): Membership {
   const alive = state.nodes.filter((node) => node.state !== "down").map((node) => node.name);
   const hasWitness = policy.witness !== null && state.hasWitness && event.kind !== "witnessLoss";
-  const cut = { hasWitness, cutOff: [] };
+  const after = (members: string[], lost: string[] = [], cutOff: string[] = []): Membership => {
+    return { members, hasQuorum: hasVotes(policy, members, hasWitness), lost, cutOff, hasWitness };
+  };
   if (event.kind === "nodeLoss" && alive.includes(event.node)) {
     const members = alive.filter((name) => name !== event.node);
-    return { ...cut, members, hasQuorum: hasVotes(policy, members, hasWitness), lost: [event.node] };
+    return after(members, [event.node]);
   }
   if (event.kind === "nodeReturn" && !alive.includes(event.node)) {
-    return { ...cut, ...membershipOnReturn(policy, event.node, { alive, hasWitness }) };
+    const members = inOrder(policy, [...alive, event.node]);
+    if (alive.length > 0) return after(members);
+    // A node that starts alone doesn't know its peer's state. With a witness it fences the peer and forms the
+    // pair, and without one it waits (wait_for_all).
+    const unseen = policy.nodes.map(({ node }) => node).filter((name) => name !== event.node);
+    return { ...after(members, hasWitness ? unseen : []), hasQuorum: hasWitness };
   }
   if (event.kind === "linkLoss" && alive.length === 2 && isLastLink(policy, state, event.network)) {
-    return { hasWitness, ...split(policy, alive, { hasWitness, coordinator: state.coordinator ?? null }) };
+    const sides = winnerFirst(policy, state, alive);
+    // If neither side has quorum, neither can fence, and each stops its groups.
+    return after(sides.slice(0, 1), sides.slice(1), sides.slice(1));
   }
-  return { ...cut, members: alive, hasQuorum: hasVotes(policy, alive, hasWitness), lost: [] };
+  return after(alive);
 }
 
 /** True if this is the last working network that carries heartbeats. */
 function isLastLink(policy: MscsPolicy, state: PairState, network: string): boolean {
-  const carries = (name: string) => policy.networks.some((item) => item.name === name && item.link !== null);
-  return carries(network) && linksLeft(policy, [...state.deadNetworks, network]).length === 0;
+  const left = linksLeft(policy, [...state.deadNetworks, network]);
+  return linksLeft(policy, []).includes(network) && left.length === 0;
 }
 
 /** Names of the working networks that carry heartbeats. */
@@ -61,37 +70,12 @@ function hasVotes(policy: MscsPolicy, members: readonly string[], hasWitness: bo
 }
 
 /**
- * A starting node joins its peer if that is running. If it starts alone, the peer's state is unknown: with a
- * witness it fences the peer and forms the pair, and without one it waits (wait_for_all).
- */
-function membershipOnReturn(
-  policy: MscsPolicy,
-  node: string,
-  { alive, hasWitness }: { alive: readonly string[]; hasWitness: boolean },
-): Omit<Membership, "cutOff" | "hasWitness"> {
-  const members = inOrder(policy, [...alive, node]);
-  if (alive.length > 0) return { members, hasQuorum: hasVotes(policy, members, hasWitness), lost: [] };
-  const unseen = policy.nodes.map((item) => item.node).filter((name) => name !== node);
-  return { members, hasQuorum: hasWitness, lost: hasWitness ? unseen : [] };
-}
-
-/**
  * ffsplit gives its vote to the side with the lowest node ID. Without a witness the favored node wins. If
  * there is none, the coordinator is faster, because the other node must elect itself first.
  */
-function split(
-  policy: MscsPolicy,
-  alive: readonly string[],
-  { hasWitness, coordinator }: { hasWitness: boolean; coordinator: string | null },
-): Omit<Membership, "hasWitness"> {
+function winnerFirst(policy: MscsPolicy, { coordinator }: PairState, alive: readonly string[]): string[] {
   const isFirst = (name: string) => policy.witness === null && name === (favoredNode(policy) ?? coordinator);
-  const [winner, ...others] = inOrder(policy, alive).toSorted(
-    (a, b) => Number(isFirst(b)) - Number(isFirst(a)),
-  );
-  const members = winner === undefined ? [] : [winner];
-  const hasQuorum = hasVotes(policy, members, hasWitness);
-  // If neither side has quorum, neither can fence, and each stops its groups.
-  return { members, hasQuorum, lost: others, cutOff: others };
+  return inOrder(policy, alive).toSorted((a, b) => Number(isFirst(b)) - Number(isFirst(a)));
 }
 
 function inOrder(policy: MscsPolicy, names: readonly string[]): string[] {
