@@ -1,4 +1,5 @@
 /** Turns the state of a group's backup into a problem or a risk. */
+import { defineMessages } from "../fleet/index.ts";
 import type { BackupState } from "../mscs/index.ts";
 import { createProblem, type Problem, type ProblemCode } from "../problems/index.ts";
 import { createRisk } from "./create.ts";
@@ -19,16 +20,24 @@ const problems: Partial<Record<BackupState["state"], [ProblemCode, string]>> = {
 export function backupProblems(pair: string, group: string, { state, message }: BackupState): Problem[] {
   const [code, fix = null] = problems[state] ?? [];
   const subject = { kind: "group", name: group } as const;
-  return code
-    ? [
-        createProblem(
-          code,
-          { kind: "mscs", name: pair },
-          { key: `${code} ${pair}/${group}`, subject, message, fix },
-        ),
-      ]
-    : [];
+  const key = `${code} ${pair}/${group}`;
+  return code ? [createProblem(code, { kind: "mscs", name: pair }, { key, subject, message, fix })] : [];
 }
+
+const say = defineMessages({
+  "no-backup": (pair: string, group: string) => ({
+    message: `${pair}/${group} has no known backup, so one wrong command could lose its data on both nodes.`,
+    evidence: [
+      "Its archive_command names no stanza of pgBackRest, and the fleet file names no other source.",
+    ],
+    fix: "Set up pgBackRest. For another tool, set backup.command on the group.",
+  }),
+  "not-checked": (pair: string, group: string, failure: string) => ({
+    message: `The backup of ${pair}/${group} was not checked.`,
+    evidence: [failure],
+    fix: "Remove the cause, and check again.",
+  }),
+});
 
 /** `failure`: why the latest check gave no result. */
 export function backupRisks(
@@ -36,27 +45,9 @@ export function backupRisks(
   service: string,
   { backup, failure }: { backup: BackupState | null; failure: string | null },
 ): Risk[] {
-  const place = { kind: "mscs", name: pair } as const;
+  const scope = { place: { kind: "mscs", name: pair }, service } as const;
   if (backup?.state === "unconfigured")
-    return [
-      createRisk("no-backup", place, {
-        service,
-        message: `${pair}/${service} has no known backup, so one wrong command could lose its data on both nodes.`,
-        evidence: [
-          "Its archive_command names no stanza of pgBackRest, and the fleet file names no other source.",
-        ],
-        fix: "Set up pgBackRest. For another tool, set backup.command on the group.",
-      }),
-    ];
+    return [createRisk("no-backup", scope, say("no-backup", pair, service))];
   if (failure === null) return [];
-  const message = `The backup of ${pair}/${service} was not checked.`;
-  return [
-    createRisk("not-checked", place, {
-      service,
-      key: "backup",
-      message,
-      evidence: [failure],
-      fix: "Remove the cause, and check again.",
-    }),
-  ];
+  return [createRisk("not-checked", { ...scope, key: "backup" }, say("not-checked", pair, service, failure))];
 }

@@ -1,7 +1,8 @@
 /** Names the faults that a fleet's own services would hide, and the probe that would show them. */
-import { formatList } from "../fleet/index.ts";
+import { defineMessages, formatList } from "../fleet/index.ts";
 import { isServer, resourceSummary, serverPorts } from "../mscs/index.ts";
 import { type Probed, probedPorts, probesAnswer } from "../probes/index.ts";
+import { activeRules } from "./boot.ts";
 import { cellOf, type Fault, faults, type ServiceKind } from "./coverage.ts";
 import { createRisk } from "./create.ts";
 import type { Member } from "./member.ts";
@@ -30,19 +31,31 @@ const suggestions: readonly [RegExp, string][] = [
 
 const nouns: Partial<Record<Fault, string>> = { hung: "a hung server", "replaced code": "replaced code" };
 
+const faultList = (some: readonly Fault[]): string =>
+  formatList(some.map((fault) => nouns[fault] ?? `a ${fault}`));
+
+const say = defineMessages({
+  "blind-spot": (server: Server, open: Fault[], closable: Fault[]) => ({
+    message: `For ${server.title}, ${faultList(open)} could go unnoticed.`,
+    evidence: open.map((fault) => `${fault}: not detected`),
+    fix:
+      closable.length > 0
+        ? `To detect ${faultList(closable)}, add a probe that makes the server answer, such as probe: { ${suggestedProbe(server)} }`
+        : "Monitor it with another tool, and accept this risk.",
+  }),
+});
+
 function serversOf({ role, policy }: Member): Server[] {
   if (role === "host")
-    return policy.rules
-      .filter(({ mode }) => mode !== "disabled")
-      .map((rule) => ({
-        kind: "portRule",
-        service: rule.name,
-        name: "",
-        title: `${policy.cluster}/${rule.name}`,
-        probed: rule,
-        clues: `${rule.startPort}`,
-        isUdp: rule.protocol === "udp",
-      }));
+    return activeRules(policy).map((rule) => ({
+      kind: "portRule",
+      service: rule.name,
+      name: "",
+      title: `${policy.cluster}/${rule.name}`,
+      probed: rule,
+      clues: `${rule.startPort}`,
+      isUdp: rule.protocol === "udp",
+    }));
   return policy.groups.flatMap(({ name: service, resources }) =>
     resources
       .filter((resource) => isServer(resource) || resource.type === "drbd")
@@ -61,32 +74,20 @@ function isOpen({ kind, probed }: Server, fault: Fault): boolean {
 
 function suggestedProbe({ clues, isUdp }: Server): string {
   if (isUdp) return "script: { command: PROGRAM }";
-  return (
-    suggestions.find(([pattern]) => pattern.test(clues))?.[1] ??
-    "tcp: { port: PORT, send: REQUEST, expect: RESPONSE }"
-  );
+  const [, probe] = suggestions.find(([pattern]) => pattern.test(clues)) ?? [];
+  return probe ?? "tcp: { port: PORT, send: REQUEST, expect: RESPONSE }";
 }
 
 export function blindSpotRisks(member: Member): Risk[] {
   return serversOf(member).flatMap((server) => {
-    const { kind, service, name, title } = server;
+    const { kind, service, name } = server;
     const open = faults.filter((fault) => isOpen(server, fault));
     if (open.length === 0) return [];
     const probe = suggestedProbe(server);
     const closable = open.filter(
       (fault) => cellOf(kind, fault)?.[1] !== "not detected" && (fault === "hung" || probe.includes("port:")),
     );
-    const list = (some: readonly Fault[]): string =>
-      formatList(some.map((fault) => nouns[fault] ?? `a ${fault}`));
-    return createRisk("blind-spot", member.place, {
-      service,
-      key: name,
-      message: `For ${title}, ${list(open)} could go unnoticed.`,
-      evidence: open.map((fault) => `${fault}: not detected`),
-      fix:
-        closable.length > 0
-          ? `To detect ${list(closable)}, add a probe that makes the server answer, such as probe: { ${probe} }`
-          : "Monitor it with another tool, and accept this risk.",
-    });
+    const scope = { place: member.place, service, key: name };
+    return createRisk("blind-spot", scope, say("blind-spot", server, open, closable));
   });
 }

@@ -1,5 +1,5 @@
 /** Finds programs that run now, but would be missing after a reboot. */
-import { fullUnitName } from "../fleet/index.ts";
+import { defineMessages, fullUnitName } from "../fleet/index.ts";
 import { watchdogOf } from "../mscs/index.ts";
 import { probedPorts, probesOf } from "../probes/index.ts";
 import {
@@ -38,34 +38,18 @@ export function requiredUnits(member: Member): string[] {
   return [...new Set([agentUnit, ...daemonsOf(member), ...probed].map(fullUnitName))];
 }
 
-export function unitRisks(member: Member, units: readonly BootUnit[]): Risk[] {
-  const { node, place } = member;
-  return units
-    .filter(({ startsAtBoot }) => startsAtBoot !== true)
-    .map((found) =>
-      createRisk("unit-not-enabled", place, {
-        node,
-        key: found.unit,
-        ...effectOf(member, found),
-        evidence: [`${found.unit} is ${found.state}, and no enabled unit starts it.`],
-        fix: enableFix(node, found),
-      }),
-    );
-}
+const rebootEffects = {
+  "no-service": "will not serve",
+  "no-agent": "will not report or take commands",
+  "no-rejoin": "will not rejoin",
+  "needs-agent": "rejoins only if its agent starts",
+};
 
-function effectOf(
-  { node, role, policy }: Member,
-  { unit, state }: BootUnit,
-): Pick<Risk, "severity" | "message"> {
-  const text = (effect: string): string =>
-    `After a reboot, ${node} ${effect}: ${unit} does not start at boot.`;
-  if (role === "host") return { severity: "serious", message: text("will not serve") };
-  if (unit === agentUnit) return { severity: "serious", message: text("will not report or take commands") };
-  // The agent starts the daemons only of a pair that Bulkhead set up.
-  return policy.engine === "made" && state === "disabled"
-    ? { severity: "warning", message: text("rejoins only if its agent starts") }
-    : { severity: "serious", message: text("will not rejoin") };
-}
+const notEnabledText = ({ unit, state }: BootUnit): string =>
+  `${unit} is ${state}, and no enabled unit starts it.`;
+
+const listenerText = ({ program, protocol, port, unit }: ListeningServer): string =>
+  `${program} listens on ${protocol.toUpperCase()} port ${port}, in ${unit === "unknown" ? "no systemd unit" : unit}.`;
 
 function enableFix(node: string, { unit, state }: BootUnit): string {
   if (state.startsWith("masked"))
@@ -76,22 +60,60 @@ function enableFix(node: string, { unit, state }: BootUnit): string {
   return `On ${node}, run: systemctl enable ${unit}`;
 }
 
+const say = defineMessages({
+  "unit-not-enabled": (node: string, unit: BootUnit, effect: keyof typeof rebootEffects) => ({
+    message: `After a reboot, ${node} ${rebootEffects[effect]}: ${unit.unit} does not start at boot.`,
+    evidence: [notEnabledText(unit)],
+    fix: enableFix(node, unit),
+  }),
+  "backend-not-enabled": (node: string, server: ListeningServer) => ({
+    message: `After a reboot, ${node} may lack a backend: ${server.unit} runs now, but does not start at boot.`,
+    evidence: [`It listens on ${server.protocol.toUpperCase()} port ${server.port}, and is disabled.`],
+    fix: enableFix(node, server),
+  }),
+  "server-not-enabled": (node: string, server: ListeningServer, name: string) => ({
+    message: `After a reboot, ${node} will not serve port ${server.port}: ${name} does not start at boot.`,
+    evidence: [listenerText(server), notEnabledText(server)],
+    fix: enableFix(node, server),
+  }),
+  "server-unknown": ({ node, place }: Member, rule: PortRule, server: ListeningServer | null) => ({
+    message: `It is unknown whether the server of ${place.name}/${rule.name} starts at boot on ${node}.`,
+    evidence: server
+      ? [listenerText(server)]
+      : [`No program listens on port ${portText(rule)}. It may be forwarded to a container.`],
+    fix: "If it is down, start it. If a container runtime, a user's systemd or a hook starts it, check that there and accept this entry.",
+  }),
+});
+
+export function unitRisks(member: Member, units: readonly BootUnit[]): Risk[] {
+  return units
+    .filter(({ startsAtBoot }) => startsAtBoot !== true)
+    .map((found) => {
+      const effect = effectOf(member, found);
+      const severity = effect === "needs-agent" ? "warning" : "serious";
+      const text = say("unit-not-enabled", member.node, found, effect);
+      return createRisk("unit-not-enabled", { ...member, key: found.unit, severity }, text);
+    });
+}
+
+function effectOf({ role, policy }: Member, { unit, state }: BootUnit): keyof typeof rebootEffects {
+  if (role === "host") return "no-service";
+  if (unit === agentUnit) return "no-agent";
+  // The agent starts the daemons only of a pair that Bulkhead set up.
+  return policy.engine === "made" && state === "disabled" ? "needs-agent" : "no-rejoin";
+}
+
+export function serversOfRule(policy: WlbsPolicy, rule: PortRule, servers: readonly ListeningServer[]) {
+  const addresses = addressesOf(policy, rule);
+  return servers.filter((server) => listenersOf(addresses, rule, [{ ...server, queued: 0 }]).length > 0);
+}
+
 export function serverRisks(member: Member, servers: readonly ListeningServer[]): Risk[] {
   if (member.role !== "host") return [];
   const ofRules = activeRules(member.policy).flatMap((rule) => {
-    const addresses = addressesOf(member.policy, rule);
-    const own = servers.filter(
-      (server) => listenersOf(addresses, rule, [{ ...server, queued: 0 }]).length > 0,
-    );
+    const own = serversOfRule(member.policy, rule, servers);
     // The ports of a range may open on demand.
-    if (own.length === 0 && singlePortsOf(rule).length > 0)
-      return [
-        unknownServer(
-          member,
-          rule,
-          `No program listens on port ${portText(rule)}. It may be forwarded to a container.`,
-        ),
-      ];
+    if (own.length === 0 && singlePortsOf(rule).length > 0) return [unknownServer(member, rule, null)];
     const probed = servers.filter(
       ({ protocol, port }) => protocol === "tcp" && probedPorts(rule).includes(port),
     );
@@ -105,41 +127,22 @@ export function serverRisks(member: Member, servers: readonly ListeningServer[])
 
 /** No rule names this server, but a reverse proxy may need it. */
 function backendRisk({ node, place }: Member, server: ListeningServer): Risk {
-  const { unit, protocol, port } = server;
-  return createRisk("unit-not-enabled", place, {
-    node,
-    key: unit,
-    severity: "warning",
-    message: `After a reboot, ${node} may lack a backend: ${unit} runs now, but does not start at boot.`,
-    evidence: [`It listens on ${protocol.toUpperCase()} port ${port}, and is disabled.`],
-    fix: enableFix(node, server),
-  });
+  const text = say("backend-not-enabled", node, server);
+  return createRisk("unit-not-enabled", { place, node, key: server.unit, severity: "warning" }, text);
 }
 
 function serverRisk(member: Member, rule: PortRule, server: ListeningServer): Risk | null {
-  const { node, place } = member;
-  const { unit, state, startsAtBoot, program, protocol, port } = server;
+  const { unit, state, startsAtBoot, program, port } = server;
   if (startsAtBoot) return null;
-  const listens = `${program} listens on ${protocol.toUpperCase()} port ${port}, in ${unit === "unknown" ? "no systemd unit" : unit}.`;
-  if (startsAtBoot === null) return unknownServer(member, rule, listens);
-  return createRisk("unit-not-enabled", place, {
-    node,
-    key: state === "transient" ? program : unit,
-    // A port range also covers programs that have nothing to do with the service.
-    severity: [...singlePortsOf(rule), ...probedPorts(rule)].includes(port) ? "serious" : "warning",
-    message: `After a reboot, ${node} will not serve port ${port}: ${state === "transient" ? program : unit} does not start at boot.`,
-    evidence: [listens, `${unit} is ${state}, and no enabled unit starts it.`],
-    fix: enableFix(node, server),
-  });
+  if (startsAtBoot === null) return unknownServer(member, rule, server);
+  const key = state === "transient" ? program : unit;
+  // A port range also covers programs that have nothing to do with the service.
+  const severity = [...singlePortsOf(rule), ...probedPorts(rule)].includes(port) ? "serious" : "warning";
+  const text = say("server-not-enabled", member.node, server, key);
+  return createRisk("unit-not-enabled", { ...member, key, severity }, text);
 }
 
-function unknownServer({ node, place }: Member, { name }: PortRule, why: string): Risk {
-  return createRisk("not-checked", place, {
-    node,
-    service: name,
-    key: "boot",
-    message: `It is unknown whether the server of ${place.name}/${name} starts at boot on ${node}.`,
-    evidence: [why],
-    fix: "If it is down, start it. If a container runtime, a user's systemd or a hook starts it, check that there and accept this entry.",
-  });
+function unknownServer(member: Member, rule: PortRule, server: ListeningServer | null): Risk {
+  const scope = { ...member, service: rule.name, key: "boot" };
+  return createRisk("not-checked", scope, say("server-unknown", member, rule, server));
 }

@@ -1,6 +1,7 @@
 /** The risks of the controller itself: alerts, backups, its database connection and its standby. */
 
 import { fixTo, fixWith } from "../fixes/fix.ts";
+import { defineMessages } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
 import type { Place } from "../problems/index.ts";
 import { createRisk } from "./create.ts";
@@ -19,87 +20,94 @@ export interface ControllerReadiness {
 
 const backupAgeMaxMs = 7 * 86_400_000;
 
-export function controllerRisks(facts: ControllerReadiness, now: number): Risk[] {
-  return [contactRisk(facts), backupRisk(facts, now), databaseRisk(facts), standbyRisk(facts)].filter(
-    (risk) => risk !== null,
-  );
-}
+type Contacts = ControllerReadiness["contacts"];
 
-function contactRisk({ place, contacts }: ControllerReadiness): Risk | null {
-  if (contacts.some(({ state }) => state === "works")) return null;
-  const untested = contacts.find(({ state }) => state === "untested");
-  const evidence = contacts.map(({ name, state }) =>
-    state === "fails"
-      ? `The last delivery or test failed for ${name}.`
-      : `${name} has not been tested with its current settings.`,
-  );
-  if (untested)
-    return createRisk("no-alert-contact", place, {
-      severity: "warning",
-      message: "Alerts may reach nobody: no contact point has passed a test.",
-      evidence,
-      ...fixTo("send a test", { kind: "testContact", contact: untested.name }),
-    });
-  const [failing] = contacts;
-  return createRisk("no-alert-contact", place, {
+const contactText = ({ name, state }: Contacts[number]): string =>
+  state === "fails"
+    ? `The last delivery or test failed for ${name}.`
+    : `${name} has not been tested with its current settings.`;
+
+const backupFix = "Run bulkhead server backup FILE every night, and copy the file to another machine.";
+const withoutStandby = "If the controller fails, nodes still fail over, but nobody is notified.";
+
+const say = defineMessages({
+  "no-contact": () => ({
     message: "Nobody is notified of a failure.",
-    evidence: failing ? evidence : ["There is no contact point."],
-    ...(failing
-      ? fixWith`Correct the contact point or repair its receiver, then ${{ kind: "testContact", contact: failing.name }}.`
-      : { fix: "Add a contact point in Settings or with bulkhead alerts, and send it a test." }),
-  });
-}
-
-function backupRisk({ place, lastBackupAt }: ControllerReadiness, now: number): Risk | null {
-  if (lastBackupAt !== null && now - lastBackupAt <= backupAgeMaxMs) return null;
-  const fix = "Run bulkhead server backup FILE every night, and copy the file to another machine.";
-  return createRisk(
-    "no-recent-backup",
-    place,
-    lastBackupAt === null
-      ? {
-          message: "The controller has no backup. If its disk is lost, every node must be enrolled again.",
-          evidence: ["No backup is recorded."],
-          fix,
-        }
-      : {
-          severity: "warning",
-          message: `The controller's last backup is ${duration(now - lastBackupAt)} old.`,
-          evidence: [`It was made at ${new Date(lastBackupAt).toISOString()}.`],
-          fix,
-        },
-  );
-}
-
-function databaseRisk({ place, database: { sslmode, verifies } }: ControllerReadiness): Risk | null {
-  if (verifies === "local" || verifies === "host") return null;
-  return createRisk("database-unverified", place, {
-    severity: verifies === "nothing" ? "serious" : "warning",
+    evidence: ["There is no contact point."],
+    fix: "Add a contact point in Settings or with bulkhead alerts, and send it a test.",
+  }),
+  "contact-untested": (contact: string, all: Contacts) => ({
+    message: "Alerts may reach nobody: no contact point has passed a test.",
+    evidence: all.map(contactText),
+    ...fixTo("send a test", { kind: "testContact", contact }),
+  }),
+  "contacts-failing": (contact: string, all: Contacts) => ({
+    message: "Nobody is notified of a failure.",
+    evidence: all.map(contactText),
+    ...fixWith`Correct the contact point or repair its receiver, then ${{ kind: "testContact", contact }}.`,
+  }),
+  "no-backup": () => ({
+    message: "The controller has no backup. If its disk is lost, every node must be enrolled again.",
+    evidence: ["No backup is recorded."],
+    fix: backupFix,
+  }),
+  "backup-old": (at: number, now: number) => ({
+    message: `The controller's last backup is ${duration(now - at)} old.`,
+    evidence: [`It was made at ${new Date(at).toISOString()}.`],
+    fix: backupFix,
+  }),
+  "database-unverified": ({ sslmode, verifies }: ControllerReadiness["database"]) => ({
     message: "Another machine could pose as the controller's database.",
     evidence: [
       `With sslmode=${sslmode}, the controller ${verifies === "nothing" ? "requires no valid certificate" : "does not check the certificate's host name"}.`,
     ],
     fix: "Add sslmode=verify-full and sslrootcert=FILE to the database URL.",
-  });
+  }),
+  "no-standby": () => ({
+    message: withoutStandby,
+    evidence: ["There is no standby controller."],
+    fix: "Add a standby controller, or monitor /readyz from another machine.",
+  }),
+  "standbys-unready": (standbys: ControllerReadiness["standbys"]) => ({
+    message: withoutStandby,
+    evidence: standbys.map(({ url, obstacle }) => `${url}: ${obstacle}`),
+    fix: "Repair the standby. See bulkhead controllers.",
+  }),
+});
+
+export function controllerRisks(facts: ControllerReadiness, now: number): Risk[] {
+  const risks = [contactRisk(facts), backupRisk(facts, now), databaseRisk(facts), standbyRisk(facts)];
+  return risks.filter((risk) => risk !== null);
+}
+
+function contactRisk({ place, contacts }: ControllerReadiness): Risk | null {
+  const [first] = contacts;
+  if (first === undefined) return createRisk("no-alert-contact", { place }, say("no-contact"));
+  if (contacts.some(({ state }) => state === "works")) return null;
+  const untested = contacts.find(({ state }) => state === "untested")?.name;
+  return untested === undefined
+    ? createRisk("no-alert-contact", { place }, say("contacts-failing", first.name, contacts))
+    : createRisk(
+        "no-alert-contact",
+        { place, severity: "warning" },
+        say("contact-untested", untested, contacts),
+      );
+}
+
+function backupRisk({ place, lastBackupAt }: ControllerReadiness, now: number): Risk | null {
+  if (lastBackupAt === null) return createRisk("no-recent-backup", { place }, say("no-backup"));
+  if (now - lastBackupAt <= backupAgeMaxMs) return null;
+  return createRisk("no-recent-backup", { place, severity: "warning" }, say("backup-old", lastBackupAt, now));
+}
+
+function databaseRisk({ place, database }: ControllerReadiness): Risk | null {
+  if (database.verifies === "local" || database.verifies === "host") return null;
+  const severity = database.verifies === "nothing" ? "serious" : "warning";
+  return createRisk("database-unverified", { place, severity }, say("database-unverified", database));
 }
 
 function standbyRisk({ place, standbys }: ControllerReadiness): Risk | null {
+  if (standbys.length === 0) return createRisk("single-controller", { place }, say("no-standby"));
   if (standbys.some(({ obstacle }) => obstacle === null)) return null;
-  const message = "If the controller fails, nodes still fail over, but nobody is notified.";
-  return createRisk(
-    "single-controller",
-    place,
-    standbys.length === 0
-      ? {
-          message,
-          evidence: ["There is no standby controller."],
-          fix: "Add a standby controller, or monitor /readyz from another machine.",
-        }
-      : {
-          severity: "warning",
-          message,
-          evidence: standbys.map(({ url, obstacle }) => `${url}: ${obstacle}`),
-          fix: "Repair the standby. See bulkhead controllers.",
-        },
-  );
+  return createRisk("single-controller", { place, severity: "warning" }, say("standbys-unready", standbys));
 }

@@ -1,13 +1,15 @@
 /** Creates risks with the defaults of their code. */
+import { type Message, render } from "../fleet/index.ts";
 import { type Place, problemCodes, type RiskCode } from "../problems/index.ts";
 import type { Risk } from "./risk.ts";
 
 export const severityOf = { error: "serious", warn: "warning", note: "note" } as const;
 
-export interface RiskDetails
-  extends Pick<Risk, "message" | "evidence" | "fix" | "repair">,
-    Partial<Pick<Risk, "severity" | "service">> {
-  node?: string;
+type RiskText = Message<Pick<Risk, "message" | "evidence" | "fix" | "repair">>;
+
+export interface RiskScope extends Partial<Pick<Risk, "severity" | "service">> {
+  place: Place;
+  node?: string | undefined;
   /** Tells apart risks with the same code, service and node. */
   key?: string;
 }
@@ -20,16 +22,18 @@ export function riskId({ kind, name }: Place, ...parts: (string | null | undefin
     .replaceAll(/[^\w.:/@-]/g, (character) => `%${character.charCodeAt(0).toString(16)}`);
 }
 
-export function createRisk(code: RiskCode, place: Place, { node, key, ...details }: RiskDetails): Risk {
+/** Renders the risk's text. */
+export function createRisk(code: RiskCode, scope: RiskScope, text: RiskText): Risk {
+  const { place, node, service = null, key, severity } = scope;
   return {
-    id: riskId(place, code, details.service, node, key),
+    id: riskId(place, code, service, node, key),
     source: "check",
     code,
-    severity: code === "not-checked" ? "unchecked" : severityOf[problemCodes[code].severity],
+    severity: severity ?? (code === "not-checked" ? "unchecked" : severityOf[problemCodes[code].severity]),
     place,
-    service: null,
+    service,
     nodes: node === undefined ? [] : [node],
-    ...details,
+    ...render(text),
     acceptance: null,
   };
 }

@@ -1,6 +1,12 @@
 /** A disk that is filling up is a risk. One that is nearly full or has stalled is a problem. */
 
-import { type DiskUsage, type LowDisk, systemDirectories, usedPercentOf } from "../fleet/index.ts";
+import {
+  type DiskUsage,
+  defineMessages,
+  type LowDisk,
+  systemDirectories,
+  usedPercentOf,
+} from "../fleet/index.ts";
 import { bytes, count } from "../format/format.ts";
 import type { NodePolicy } from "../plan/index.ts";
 import { createProblem, type Place, type Problem } from "../problems/index.ts";
@@ -58,25 +64,24 @@ export function stalledDiskProblem(
   });
 }
 
-/** Omits the disks in `low`, which are problems already. */
-export function diskRisks(
-  { place, node }: DiskOwner,
-  disks: readonly DiskUsage[],
-  low: readonly LowDisk[],
-): Risk[] {
-  return disks.flatMap(({ path, freeBytes, totalBytes, freeInodes, totalInodes }) => {
-    const [space, inodes] = [usedPercentOf(freeBytes, totalBytes), usedPercentOf(freeInodes, totalInodes)];
-    const usedPercent = Math.max(space, inodes);
-    if (usedPercent < fillingPercent || low.some((disk) => disk.path === path)) return [];
+const say = defineMessages({
+  filling: (node: string | undefined, disk: DiskUsage, use: Pick<LowDisk, "lacks" | "usedPercent">) => {
     const free =
-      inodes > space
-        ? `${count(freeInodes)} of ${count(totalInodes)} inodes`
-        : `${bytes(freeBytes)} of ${bytes(totalBytes)}`;
-    return createRisk("disk-filling", place, {
-      ...(node !== undefined && { node }),
-      key: path,
-      ...lowDiskText({ node, path, lacks: inodes > space ? "inodes" : "space", usedPercent, isFull: false }),
-      evidence: [`${free} are free.`],
-    });
+      use.lacks === "inodes"
+        ? `${count(disk.freeInodes)} of ${count(disk.totalInodes)} inodes`
+        : `${bytes(disk.freeBytes)} of ${bytes(disk.totalBytes)}`;
+    const text = lowDiskText({ ...use, node, path: disk.path, isFull: false });
+    return { ...text, evidence: [`${free} are free.`] };
+  },
+});
+
+/** Omits the disks in `low`, which are problems already. */
+export function diskRisks(owner: DiskOwner, disks: readonly DiskUsage[], low: readonly LowDisk[]): Risk[] {
+  return disks.flatMap((disk) => {
+    const space = usedPercentOf(disk.freeBytes, disk.totalBytes);
+    const inodes = usedPercentOf(disk.freeInodes, disk.totalInodes);
+    const use = { lacks: inodes > space ? "inodes" : "space", usedPercent: Math.max(space, inodes) } as const;
+    if (use.usedPercent < fillingPercent || low.some(({ path }) => path === disk.path)) return [];
+    return createRisk("disk-filling", { ...owner, key: disk.path }, say("filling", owner.node, disk, use));
   });
 }

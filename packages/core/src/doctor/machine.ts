@@ -1,7 +1,7 @@
 /** The doctor's query to each machine, and the risks in its answer. */
 
 import { fixTo } from "../fixes/fix.ts";
-import { formatList, type LowDisk } from "../fleet/index.ts";
+import { defineMessages, formatList, type LowDisk } from "../fleet/index.ts";
 import { count } from "../format/format.ts";
 import { clockSkewFix, clockSkewText, maxClockSkewMs } from "../mscs/index.ts";
 import { rangesOf } from "../wlbs/index.ts";
@@ -37,6 +37,9 @@ export type MachineInspection =
   | { report: MachineReport; clockAheadMs: number | null; lowDisks: readonly LowDisk[] }
   | { failure: "offline" | "old-agent" | "no-answer"; detail: string };
 
+type ConntrackTable = NonNullable<ReportValue<"conntrack">>;
+type ConntrackNeed = { hosts: number; afterFailure: number; isTight: boolean };
+
 const topics: Record<keyof MachineReport, string> = {
   units: "units that start at boot",
   servers: "servers behind the port rules",
@@ -49,35 +52,74 @@ const topics: Record<keyof MachineReport, string> = {
   selinux: "SELinux labels",
 };
 
+function updatesText(node: string, { tool, timer }: AutomaticUpdates, change: { apt: string; dnf: string }) {
+  const isApt = tool === "unattended-upgrades";
+  const file = isApt ? "/etc/apt/apt.conf.d" : "/etc/dnf/automatic.conf";
+  return {
+    evidence: [`${timer} installs updates, with the settings in ${file}.`],
+    fix: `In ${file} on ${node}, ${isApt ? change.apt : change.dnf}. Use bulkhead patch instead, which takes one machine at a time.`,
+  };
+}
+
+const say = defineMessages({
+  "not-inspected": (node: string, { failure, detail }: Extract<MachineInspection, { detail: string }>) => ({
+    message: `${node} was not inspected, so its units, disks, clock and updates are unchecked.`,
+    evidence: [detail],
+    ...(failure === "old-agent"
+      ? fixTo("update its agent", { kind: "updateAgent", node })
+      : { fix: `Check the power and network of ${node}, then its agent: systemctl status bulkhead-agent.` }),
+  }),
+  "not-checked": (node: string, part: keyof MachineReport, error: string) => ({
+    message: `The ${topics[part]} on ${node} could not be checked.`,
+    evidence: [error],
+    fix: "Remove the cause, and check again. Or check it on the machine, and accept this entry.",
+  }),
+  "no-time-service": (node: string) => ({
+    message: `No time service keeps the clock of ${node} in sync.`,
+    evidence: ["timedatectl reports NTPSynchronized=no."],
+    fix: `${clockSkewFix} If chrony runs, check that it reaches a server: chronyc sources`,
+  }),
+  "clock-skew": (node: string, aheadMs: number) => ({
+    message: `The clocks of ${node} and the controller differ.`,
+    evidence: [`${node} is ${clockSkewText(aheadMs)} the controller.`],
+    fix: clockSkewFix,
+  }),
+  conntrack: (node: string, { entries, max, evicted }: ConntrackTable, need: ConntrackNeed) => ({
+    message: `${node} may drop new connections: its connection tracking table ${need.isTight ? "has little room" : "has overflowed before"}.`,
+    evidence: [
+      `${count(entries)} of ${count(max)} entries are in use.`,
+      ...(need.hosts > 1 ? [`If another host fails, it needs about ${count(need.afterFailure)}.`] : []),
+      ...(evicted > 0 ? [`The full table has evicted ${count(evicted)} entries since the last boot.`] : []),
+    ],
+    fix: `On ${node}, set net.netfilter.nf_conntrack_max=${4 * max} with sysctl and in /etc/sysctl.d. List nf_conntrack in /etc/modules-load.d, so that the setting applies at boot.`,
+  }),
+  "updates-reboot": (node: string, updates: AutomaticUpdates) => ({
+    message: `${updates.tool} can reboot ${node}, even while its peers are down.`,
+    ...updatesText(node, updates, {
+      apt: 'set Unattended-Upgrade::Automatic-Reboot "false"',
+      dnf: "set reboot = never",
+    }),
+  }),
+  "updates-restart": (node: string, updates: AutomaticUpdates) => ({
+    message: `${updates.tool} can update and restart ${formatList(updates.packages)} on ${node} without warning.`,
+    ...updatesText(node, updates, {
+      apt: `add ${formatList(updates.packages.map((name) => `"${name}"`))} to Unattended-Upgrade::Package-Blacklist`,
+      dnf: `add ${updates.packages.map((name) => `${name}*`).join(" ")} to excludepkgs under [base]`,
+    }),
+  }),
+});
+
 export function machineRisks(member: Member, inspection: MachineInspection): Risk[] {
-  const { node, place } = member;
-  if ("failure" in inspection)
-    return [
-      createRisk("not-checked", place, {
-        node,
-        key: inspection.failure,
-        message: `${node} was not inspected, so its units, disks, clock and updates are unchecked.`,
-        evidence: [inspection.detail],
-        ...(inspection.failure === "old-agent"
-          ? fixTo("update its agent", { kind: "updateAgent", node })
-          : {
-              fix: `Check the power and network of ${node}, then its agent: systemctl status bulkhead-agent.`,
-            }),
-      }),
-    ];
+  const { node } = member;
+  if ("failure" in inspection) {
+    const text = say("not-inspected", node, inspection);
+    return [createRisk("not-checked", { ...member, key: inspection.failure }, text)];
+  }
   const { report, clockAheadMs, lowDisks } = inspection;
   const judge = <T>(key: keyof MachineReport, part: ReportPart<T>, risksOf: (value: T) => Risk[]): Risk[] =>
     "value" in part
       ? risksOf(part.value)
-      : [
-          createRisk("not-checked", place, {
-            node,
-            key,
-            message: `The ${topics[key]} on ${node} could not be checked.`,
-            evidence: [part.error],
-            fix: "Remove the cause, and check again. Or check it on the machine, and accept this entry.",
-          }),
-        ];
+      : [createRisk("not-checked", { ...member, key }, say("not-checked", node, key, part.error))];
   return [
     ...judge("servers", report.servers, (servers) => [
       ...serverRisks(member, servers),
@@ -95,80 +137,34 @@ export function machineRisks(member: Member, inspection: MachineInspection): Ris
   ];
 }
 
-function driftRisk({ node, place }: Member): Risk {
-  return createRisk("clock-unsynchronized", place, {
-    node,
-    message: `No time service keeps the clock of ${node} in sync.`,
-    evidence: ["timedatectl reports NTPSynchronized=no."],
-    fix: `${clockSkewFix} If chrony runs, check that it reaches a server: chronyc sources`,
-  });
+function driftRisk(member: Member): Risk {
+  return createRisk("clock-unsynchronized", member, say("no-time-service", member.node));
 }
 
 /** The machines of a pair have the problem `clock-wrong` instead. */
 function skewRisks({ node, place, role }: Member, aheadMs: number): Risk[] {
   if (role !== "host" || Math.abs(aheadMs) <= maxClockSkewMs) return [];
-  return [
-    createRisk("clock-unsynchronized", place, {
-      node,
-      key: "skew",
-      message: `The clocks of ${node} and the controller differ.`,
-      evidence: [`${node} is ${clockSkewText(aheadMs)} the controller.`],
-      fix: clockSkewFix,
-    }),
-  ];
+  return [createRisk("clock-unsynchronized", { place, node, key: "skew" }, say("clock-skew", node, aheadMs))];
 }
 
-function conntrackRisks({ node, place, role, policy }: Member, table: ReportValue<"conntrack">): Risk[] {
+function conntrackRisks({ node, place, role, policy }: Member, table: ConntrackTable | null): Risk[] {
   if (table === null || table.max === 0) return [];
   const { entries, max, evicted } = table;
   const hosts = role === "host" ? policy.hosts.length : 1;
   const afterFailure = hosts > 1 ? Math.round((entries * hosts) / (hosts - 1)) : entries;
-  if (afterFailure < 0.75 * max && evicted === 0) return [];
-  return [
-    createRisk("conntrack-filling", place, {
-      node,
-      severity: afterFailure >= 0.9 * max ? "serious" : "warning",
-      message: `${node} may drop new connections: its connection tracking table ${afterFailure < 0.75 * max ? "has overflowed before" : "has little room"}.`,
-      evidence: [
-        `${count(entries)} of ${count(max)} entries are in use.`,
-        ...(hosts > 1 ? [`If another host fails, it needs about ${count(afterFailure)}.`] : []),
-        ...(evicted > 0 ? [`The full table has evicted ${count(evicted)} entries since the last boot.`] : []),
-      ],
-      fix: `On ${node}, set net.netfilter.nf_conntrack_max=${4 * max} with sysctl and in /etc/sysctl.d. List nf_conntrack in /etc/modules-load.d, so that the setting applies at boot.`,
-    }),
-  ];
+  const need = { hosts, afterFailure, isTight: afterFailure >= 0.75 * max };
+  if (!need.isTight && evicted === 0) return [];
+  const severity = afterFailure >= 0.9 * max ? "serious" : "warning";
+  return [createRisk("conntrack-filling", { place, node, severity }, say("conntrack", node, table, need))];
 }
 
 function updateRisks({ node, place, role }: Member, updates: AutomaticUpdates | null): Risk[] {
   if (updates === null) return [];
-  const { tool, timer, reboots, packages } = updates;
-  const isApt = tool === "unattended-upgrades";
-  const file = isApt ? "/etc/apt/apt.conf.d" : "/etc/dnf/automatic.conf";
-  const risk = (key: string, message: string, change: string): Risk =>
-    createRisk("unattended-upgrades", place, {
-      node,
-      key,
-      severity: role === "witness" ? "warning" : "serious",
-      message,
-      evidence: [`${timer} installs updates, with the settings in ${file}.`],
-      fix: `In ${file} on ${node}, ${change}. Use bulkhead patch instead, which takes one machine at a time.`,
-    });
-  const noReboot = isApt ? 'set Unattended-Upgrade::Automatic-Reboot "false"' : "set reboot = never";
-  const exclude = isApt
-    ? `add ${formatList(packages.map((name) => `"${name}"`))} to Unattended-Upgrade::Package-Blacklist`
-    : `add ${packages.map((name) => `${name}*`).join(" ")} to excludepkgs under [base]`;
+  const severity = role === "witness" ? "warning" : "serious";
+  const risk = (key: string, code: "updates-reboot" | "updates-restart"): Risk =>
+    createRisk("unattended-upgrades", { place, node, key, severity }, say(code, node, updates));
   return [
-    ...(reboots
-      ? [risk("reboot", `${tool} can reboot ${node}, even while its peers are down.`, noReboot)]
-      : []),
-    ...(packages.length > 0
-      ? [
-          risk(
-            "packages",
-            `${tool} can update and restart ${formatList(packages)} on ${node} without warning.`,
-            exclude,
-          ),
-        ]
-      : []),
+    ...(updates.reboots ? [risk("reboot", "updates-reboot")] : []),
+    ...(updates.packages.length > 0 ? [risk("packages", "updates-restart")] : []),
   ];
 }

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from "vitest";
-import { render } from "../fleet/index.ts";
+import { defineMessages, render } from "../fleet/index.ts";
 import { fault, type PairCheck } from "../mscs/checks/check.ts";
 import type { CommandContext } from "../mscs/commands/context.ts";
 import { checkLastCopy, checkTakeover } from "../mscs/commands/takeover-guard.ts";
@@ -12,16 +12,23 @@ import {
   validatePair,
 } from "../mscs/index.ts";
 import { samplePair, sampleView } from "../mscs/testing/sample.ts";
-import { passed, subjectsOf } from "../mscs/validation/facts.ts";
+import { passed } from "../mscs/validation/outcomes.ts";
+import { rowsOf } from "../mscs/validation/rows.ts";
 import { validationRisks } from "./sources.ts";
+
+const say = defineMessages({
+  "lacks-memory": (node: string) => ({ cause: `${node} lacks memory`, fix: "Add some" }),
+  "enough-memory": () => passed("Both do."),
+  "too-hot": (node: string) => ({ cause: `${node} is too hot`, fix: "Cool it" }),
+});
 
 it("one entry in the catalog reaches protection, what-if, validation and the doctor", () => {
   const catalog = pairChecks as PairCheck[];
   catalog.push({
     find: () => [
-      { ...fault("memory", "db-2 lacks memory", "Add some"), node: "db-2", group: "sql", prevents: "start" },
+      { ...fault("memory", say("lacks-memory", "db-2")), node: "db-2", group: "sql", prevents: "start" },
     ],
-    test: () => [passed(subjectsOf("inventory")("memory", "The nodes have enough memory"), "Both do.")],
+    test: () => [rowsOf("inventory")("memory", "The nodes have enough memory", say("enough-memory"))],
   });
   onTestFinished(() => void catalog.pop());
   const [policy, text] = [samplePair(), "db-2 lacks memory. Add some"];
@@ -53,7 +60,7 @@ it("one entry in the catalog reaches protection, what-if, validation and the doc
 
 it("one entry in the catalog refuses a move and a drain, and ends the protection", () => {
   const catalog = pairChecks as PairCheck[];
-  catalog.push({ blocks: ({ node }) => ({ cause: `${node} is too hot`, fix: "Cool it", outlook: "stuck" }) });
+  catalog.push({ blocks: ({ node }) => ({ text: say("too-hot", node), outlook: "stuck" }) });
   onTestFinished(() => void catalog.pop());
   const [policy, view] = [samplePair(), sampleView()];
   const refusal = { message: expect.stringContaining("db-2 is too hot") };

@@ -1,5 +1,5 @@
 /** Turns current problems, validation results and plan warnings into entries of the readiness report. */
-import { fnv1a, groupBy, type Refusal } from "../fleet/index.ts";
+import { defineMessages, fnv1a, groupBy, type Refusal } from "../fleet/index.ts";
 import { type MscsPolicy, pairChecks, type ValidationTest } from "../mscs/index.ts";
 import { isWallRule } from "../plan/index.ts";
 import { type Place, type Problem, type ProblemCode, problemCodes } from "../problems/index.ts";
@@ -26,28 +26,14 @@ const preventingFailover: readonly ProblemCode[] = [
 ];
 
 /** A maintenance window silences alerts, but makes nothing ready, so it changes no severity. */
-export function problemRisk({
-  code,
-  key,
-  severity,
-  place,
-  subject,
-  nodes,
-  message,
-  evidence,
-  fix,
-  repair,
-  isPlanned,
-}: Problem): Risk {
+export function problemRisk(problem: Problem): Risk {
+  const { code, key, severity, place, subject, nodes, message, evidence, fix, repair, isPlanned } = problem;
+  const usual = code === "protection-unverified" ? "unchecked" : severityOf[severity];
   return {
     id: riskId(place, code, digest(key)),
     source: "problem",
     code,
-    severity: preventingFailover.includes(code)
-      ? "serious"
-      : code === "protection-unverified"
-        ? "unchecked"
-        : severityOf[severity],
+    severity: preventingFailover.includes(code) ? "serious" : usual,
     place,
     service: subject?.kind === "rule" || subject?.kind === "group" ? subject.name : null,
     nodes,
@@ -63,27 +49,25 @@ export function problemRisk({
 const coveredTests = /^(network\.two-links$|configuration\.owners\.|inventory\.clock$)/;
 
 export function validationRisks(place: Place, tests: readonly ValidationTest[]): Risk[] {
-  return tests.flatMap(({ id, title, result, found, cure, node, about = [] }): Risk[] => {
+  return tests.flatMap(({ id, title, result, found, cure, node, about = [] }): Risk | [] => {
     if (cure === null || result === "pass" || coveredTests.test(id)) return [];
     const isUnchecked = result === "skipped" || id === "inventory.answers";
     const outcome = isUnchecked ? "could not run" : "did not pass";
-    return [
-      {
-        id: riskId(place, id, node, fingerprint(result, about)),
-        formerId: riskId(place, id, node, findingDigest(found)),
-        about,
-        source: "validation",
-        code: id,
-        severity: isUnchecked ? "unchecked" : result === "fail" ? "serious" : "warning",
-        place,
-        service: null,
-        nodes: node === null ? [] : [node],
-        message: `The test "${title}" ${outcome} on ${node ?? place.name}.`,
-        evidence: found.split("\n"),
-        fix: cure,
-        acceptance: null,
-      },
-    ];
+    return {
+      id: riskId(place, id, node, fingerprint(result, about)),
+      formerId: riskId(place, id, node, findingDigest(found)),
+      about,
+      source: "validation",
+      code: id,
+      severity: isUnchecked ? "unchecked" : result === "fail" ? "serious" : "warning",
+      place,
+      service: null,
+      nodes: node === null ? [] : [node],
+      message: `The test "${title}" ${outcome} on ${node ?? place.name}.`,
+      evidence: found.split("\n"),
+      fix: cure,
+      acceptance: null,
+    };
   });
 }
 
@@ -118,19 +102,21 @@ export function planRisks(place: Place, refusals: readonly Refusal[]): Risk[] {
 }
 
 export function suggestedRisks(policy: MscsPolicy): Risk[] {
+  const place = { kind: "mscs", name: policy.cluster } as const;
   return pairChecks
     .flatMap(({ suggest }) => suggest?.(policy) ?? [])
-    .map(({ code, ...details }) => createRisk(code, { kind: "mscs", name: policy.cluster }, details));
+    .map(({ code, service, text }) => createRisk(code, { place, service }, text));
 }
 
-export function uncheckedPart(place: Place, part: "validation" | "plan", why: string): Risk {
-  return createRisk("not-checked", place, {
-    key: part,
+const say = defineMessages({
+  "not-checked": ({ name }: Place, part: "validation" | "plan", why: string) => ({
     message:
-      part === "plan"
-        ? `The settings of ${place.name} were not checked.`
-        : `Pair ${place.name} was not validated.`,
+      part === "plan" ? `The settings of ${name} were not checked.` : `Pair ${name} was not validated.`,
     evidence: [why],
     fix: "Remove the cause, and check again.",
-  });
+  }),
+});
+
+export function uncheckedPart(place: Place, part: "validation" | "plan", why: string): Risk {
+  return createRisk("not-checked", { place, key: part }, say("not-checked", place, part, why));
 }

@@ -113,9 +113,9 @@ it("predicts the wait for the watchdog, and the reset of a lone node that loses 
   const both = plannedState(policy);
   const lone = { ...both, nodes: both.nodes.with(1, { name: "db-2", state: "down" }) };
   const warnings = (state: typeof both, event: WhatIfEvent) =>
-    warningsOf({ policy, state, event, membership: membershipAfter(policy, state, event) }, []).filter(
-      (text) => text.includes("watchdog"),
-    );
+    warningsOf({ policy, state, event, membership: membershipAfter(policy, state, event) }, [])
+      .map(render)
+      .filter((text) => text.includes("watchdog"));
   expect(warnings(both, { kind: "nodeLoss", node: "db-1" })).toEqual([
     "The takeover waits 15 s, until the watchdog of db-1 must have reset it.",
   ]);

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { judgeReadiness, planRisks, type Risk, validationRisks, withCurrentIds } from "../doctor/index.ts";
-import { type Found, failed, subjectsOf, warned } from "../mscs/validation/facts.ts";
+import { failed, warned } from "../mscs/validation/outcomes.ts";
 import { warning } from "../plan/refusals.ts";
 
 const place = { kind: "mscs", name: "data" } as const;
@@ -18,8 +18,12 @@ function onlyOn(node: string, group: string, message = `Group ${group} of data c
   ]);
 }
 
-const tested = (found: Found, verdict = warned) =>
-  validationRisks(place, [verdict(subjectsOf("network")("names", "Names", "db-1"), found, "")]);
+function tested(fault: string | [about: string, found: string], verdict = warned) {
+  const result = Array.isArray(fault) ? verdict(fault[1], "", [fault[0]]) : verdict(fault, "");
+  return validationRisks(place, [
+    { id: "network.names", category: "network", title: "Names", node: "db-1", ...result },
+  ]);
+}
 
 /** As version 0.4 stored it. */
 const acceptanceOf = ({ formerId, severity, message }: Risk) => ({

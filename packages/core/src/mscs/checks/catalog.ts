@@ -1,7 +1,8 @@
 /** Every check of a pair, in the order in which its results are shown. Add a check to the list of its topic. */
+import { render } from "../../fleet/index.ts";
 import type { GroupView } from "../live/view.ts";
 import type { Loss } from "../readiness/postgres-problems.ts";
-import type { Gap, PairCheck, PairSetup } from "./check.ts";
+import { type Gap, type PairCheck, type PairSetup, renderGap } from "./check.ts";
 import { clusterChecks } from "./cluster.ts";
 import { fencingChecks } from "./fencing.ts";
 import { groupChecks } from "./groups.ts";
@@ -10,7 +11,7 @@ import { networkChecks } from "./network.ts";
 import { prerequisiteChecks } from "./prerequisites.ts";
 import { standbyChecks } from "./standby.ts";
 import { storageChecks } from "./storage.ts";
-import type { Takeover, TakeoverObstacle } from "./takeover.ts";
+import { type FoundObstacle, renderObstacle, type Takeover, type TakeoverObstacle } from "./takeover.ts";
 import { witnessChecks } from "./witness.ts";
 
 export const pairChecks: readonly PairCheck[] = [
@@ -26,16 +27,19 @@ export const pairChecks: readonly PairCheck[] = [
 ];
 
 export function setupGaps(pair: PairSetup, checks = pairChecks): Gap[] {
-  return checks.flatMap(({ find }) => find?.(pair) ?? []);
+  return checks.flatMap(({ find }) => find?.(pair) ?? []).map(renderGap);
 }
 
 export function takeoverLosses(pair: PairSetup): Loss[] {
-  return pairChecks.flatMap(({ loses }) => loses?.(pair) ?? []);
+  const losses = pairChecks.flatMap(({ loses }) => loses?.(pair) ?? []);
+  return losses.map(({ group, lostIn, text }) => ({ group, lostIn, message: render(text).message }));
 }
 
-export function firstObstacle(takeover: Takeover): TakeoverObstacle | null {
+export function findObstacle(takeover: Takeover): FoundObstacle | null {
   return pairChecks.flatMap(({ blocks }) => blocks?.(takeover) ?? [])[0] ?? null;
 }
+
+export const firstObstacle = (takeover: Takeover) => renderObstacle(findObstacle(takeover));
 
 export function takeoverObstacle(pair: string, group: GroupView, node: string): TakeoverObstacle | null {
   return firstObstacle({ kind: "failover", pair, group, node });

@@ -1,28 +1,29 @@
-/** What a check of a pair reads and finds. */
+/** What a check of a pair reads and finds. It returns messages from a catalog in its own file. */
 
-import type { Fix, Repair } from "../../fixes/fix.ts";
+import type { Repair, WrittenFix } from "../../fixes/fix.ts";
+import { type Message, render } from "../../fleet/index.ts";
 import type { ClusterView, GroupView } from "../live/view.ts";
 import type { Readiness } from "../readiness/facts.ts";
-import type { Loss } from "../readiness/postgres-problems.ts";
+import type { FoundLoss } from "../readiness/postgres-problems.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { Inspection } from "../validation/facts.ts";
-import type { ValidationTest } from "../validation/report.ts";
+import type { Row } from "../validation/rows.ts";
 import type { Scenario } from "../what-if/reasons.ts";
-import type { Takeover, TakeoverObstacle } from "./takeover.ts";
+import type { FoundObstacle, Takeover } from "./takeover.ts";
 
 export interface PairCheck {
   /** Judges how the pair is set up. The gaps reach protection, problems, moves, what-if, patch runs and the rows of `test`. */
-  find?(pair: PairSetup): Gap[];
+  find?(pair: PairSetup): FoundGap[];
   /** Judges the running pair. The gaps reach protection and problems. */
-  watch?(pair: LivePair): Gap[];
+  watch?(pair: LivePair): FoundGap[];
   /** Why a node cannot serve a group now. It refuses moves and drains, and reaches protection, problems and the service's state. */
-  blocks?(takeover: Takeover): TakeoverObstacle | null;
+  blocks?(takeover: Takeover): FoundObstacle | null;
   /** The rows of a validation, which the doctor also reads. A gap from `find` overrides the row of its node or group. */
-  test?(inspection: Inspection): (ValidationTest & { group?: string })[];
+  test?(inspection: Inspection): Row[];
   /** What-if's warnings, if they depend on the event. They replace those from `find`. */
-  whatIf?(scenario: Scenario): string[];
+  whatIf?(scenario: Scenario): Message[];
   /** What a takeover would lose, although the pair is protected. It reaches moves, what-if, and the plans of patch runs and drills. */
-  loses?(pair: PairSetup): Loss[];
+  loses?(pair: PairSetup): FoundLoss[];
   /** Improvements that only the doctor suggests. */
   suggest?(policy: MscsPolicy): Suggestion[];
 }
@@ -49,25 +50,30 @@ export interface LivePair extends PairSetup {
   /** The nodes whose last fence test failed. */
   failedTests?: readonly { node: string; failure: string }[];
   /** The first result of the catalog's `blocks`. */
-  obstacleOf(group: GroupView, node: string): TakeoverObstacle | null;
+  obstacleOf(group: GroupView, node: string): FoundObstacle | null;
 }
 
-/** A reason why a pair may not survive a failure. */
-export interface Gap {
-  level: "fault" | "unknown" | "warning";
-  /** Identifies the gap in incidents, regardless of its wording. */
-  key: string;
+interface GapText {
   /** Like `fix`, one or more sentences without the final period. */
   cause: string;
   fix?: string | undefined;
   repair?: Repair | undefined;
+  /** A shorter `cause`, for a row of a validation that already names the node and the effect. */
+  found?: string;
+}
+
+/** A reason why a pair may not survive a failure. */
+export interface FoundGap {
+  level: "fault" | "unknown" | "warning";
+  /** Identifies the gap in incidents, regardless of its wording. */
+  key: string;
+  /** A string is a `cause` without a fix. */
+  text: Message<GapText | string>;
   /** The node that is not ready, and for which group. */
   node?: string;
   group?: string | undefined;
   /** What that node certainly cannot do. What-if then predicts no takeover. */
   prevents?: "start" | "fencing";
-  /** A shorter `cause`, for a row of a validation that already names the node and the effect. */
-  found?: string;
   /** The values that tell it from the other gaps of that row. */
   about?: string;
   /** Its result in a validation. By default, only a fault fails. */
@@ -80,32 +86,34 @@ export interface Gap {
   /** The node or witness whose absence is the gap. The pair has then lost redundancy, but is built correctly. */
   missing?: string;
   /** Present if the node is up, but its replica, its instance or its path to the gateways is not ready. */
-  outlook?: TakeoverObstacle["outlook"];
+  outlook?: FoundObstacle["outlook"];
 }
+
+export type Gap = Omit<FoundGap, "text"> & GapText;
 
 export interface Suggestion {
   code: "waits-for-fencing" | "slow-fence-fallback";
   service: string | null;
-  message: string;
-  evidence: string[];
-  fix: string;
+  text: Message<{ message: string; evidence: string[]; fix: string }>;
 }
 
-type CreateGap = (key: string, cause: string, fix?: string) => Gap;
+type CreateGap = (key: string, text: FoundGap["text"]) => FoundGap;
 
-export const fault: CreateGap = (key, cause, fix) => ({ level: "fault", key, cause, fix });
-export const unknown: CreateGap = (key, cause, fix) => ({ level: "unknown", key, cause, fix });
-export const warning: CreateGap = (key, cause, fix) => ({ level: "warning", key, cause, fix });
-export const consequence = (gap: Gap): Gap => ({ ...gap, isConsequence: true });
+export const fault: CreateGap = (key, text) => ({ level: "fault", key, text });
+export const unknown: CreateGap = (key, text) => ({ level: "unknown", key, text });
+export const warning: CreateGap = (key, text) => ({ level: "warning", key, text });
+export const consequence = (gap: FoundGap): FoundGap => ({ ...gap, isConsequence: true });
 
-export const gapFix = ({ fix, repair }: Fix): Pick<Gap, "fix" | "repair"> => ({
-  fix: fix?.replace(/\.$/, ""),
-  repair,
-});
+export function renderGap({ text, ...gap }: FoundGap): Gap {
+  const rendered = render(text);
+  return { ...gap, ...(typeof rendered === "string" ? { cause: rendered } : rendered) };
+}
+
+export const gapFix = ({ fix, repair }: WrittenFix) => ({ fix: fix.replace(/\.$/, ""), repair });
 
 export const gapText = ({ cause, fix }: Gap): string => (fix === undefined ? cause : `${cause}. ${fix}`);
 
 /** For a `watch` that needs Pacemaker's state. */
-export function withView(watch: (view: ClusterView, pair: LivePair) => Gap[]): (pair: LivePair) => Gap[] {
-  return (pair) => (pair.view?.engineBlind === null ? watch(pair.view, pair) : []);
+export function withView(watch: (view: ClusterView, pair: LivePair) => FoundGap[]) {
+  return (pair: LivePair): FoundGap[] => (pair.view?.engineBlind === null ? watch(pair.view, pair) : []);
 }

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { render } from "../../fleet/index.ts";
 import type { MscsPolicy, MscsResource } from "../index.ts";
 import { replicatedPostgresql } from "../resources/replicated-postgresql.ts";
 import { sampleCommon, sampleGroup, samplePair } from "../testing/sample.ts";
@@ -32,6 +33,8 @@ it.each([
   ({ watchdog, parameters, fixes }) => {
     const fencing = { agent: "fence_ipmilan", parameters, nodes: {}, watchdog };
     const risks = suggestions(samplePair({ fencing, groups: [], tokenMs: 10_000 }));
-    expect(risks.map(({ fix }) => fix)).toEqual(fixes.map((fix) => expect.stringContaining(fix)));
+    expect(risks.map(({ text }) => render(text).fix)).toEqual(
+      fixes.map((fix) => expect.stringContaining(fix)),
+    );
   },
 );

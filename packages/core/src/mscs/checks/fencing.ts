@@ -1,6 +1,7 @@
 /** Checks that each node of a pair can be fenced, and that no group waits longer for that than it must. */
+
 import { fixWith } from "../../fixes/fix.ts";
-import { termPort } from "../../fleet/index.ts";
+import { defineMessages, type Message, termPort } from "../../fleet/index.ts";
 import { isReportedOff } from "../../released/fence-devices.ts";
 import { gapKeys } from "../../released/gap-keys.ts";
 import { attemptParameter, limitedAttempts, shortAttemptS } from "../fencing/attempts.ts";
@@ -11,27 +12,19 @@ import { watchdogOf } from "../fencing/watchdog.ts";
 import type { ClusterView } from "../live/view.ts";
 import { needsUnfencing, powerFencingFix, unfencingText } from "../pacemaker/fence-agents.ts";
 import type { MscsPolicy } from "../types.ts";
-import {
-  type Found,
-  type Inspection,
-  notApplicable,
-  passed,
-  passOrFail,
-  perNode,
-  skipped,
-  splitBrainResult,
-  subjectsOf,
-} from "../validation/facts.ts";
-import type { NodeFacts } from "../validation/node-facts.ts";
-import type { ValidationTest } from "../validation/report.ts";
+import { type Inspection, nodesOf, splitBrainResult } from "../validation/facts.ts";
+import type { FencingFact, NodeFacts } from "../validation/node-facts.ts";
+import { failed, notApplicable, type Outcome, passed, skipped } from "../validation/outcomes.ts";
+import { perNode, rowsOf } from "../validation/rows.ts";
 import type { Scenario } from "../what-if/reasons.ts";
 import {
+  type FoundGap,
   fault,
-  type Gap,
   gapFix,
   gapText,
   type LivePair,
   type PairCheck,
+  renderGap,
   type Suggestion,
   unknown,
   warning,
@@ -40,66 +33,140 @@ import {
 
 type DeviceView = ClusterView["fencing"][number];
 
-const subject = subjectsOf("configuration");
+const row = rowsOf("configuration");
 
 export const fencingChecks: readonly PairCheck[] = [
   {
     find: ({ policy }) => weighed(policy, unusableFencing(policy)),
     watch: withView((view, { policy }) => weighed(policy, brokenFencing(policy, view))),
-    test: ({ policy }) => [hasDevices(policy)],
+    test: ({ policy }) => [row("fencing", "The pair has fencing for both nodes", hasDevices(policy))],
     whatIf: fencingWarnings,
   },
-  { test: perNode(fencingResponds), watch: failedFenceTests },
-  { test: perNode(watchdog), whatIf: watchdogWarnings },
+  {
+    test: perNode((facts, all) => row("fencing-answers", "The fence devices respond", responds(facts, all))),
+    watch: failedFenceTests,
+  },
+  // Informational only. The test of the prerequisites reports what watchdog fencing lacks.
+  { test: perNode((facts) => row("watchdog", "Watchdog", say("watchdog", facts))), whatIf: watchdogWarnings },
   { suggest: waitingDatabases },
   { suggest: slowFallback },
 ];
 
+const revertFix = "Revert this change";
+
+const responseText = ({ target, said }: FencingFact): string => `${target}: ${said}`;
+
+const miswiredText = ({ target }: FencingFact): string =>
+  `The fence device for ${target} reports it as off, but it is running: the device controls a different machine.`;
+
+const say = defineMessages({
+  "no-fencing": () => ({
+    cause: "There is no fencing: if the nodes lose contact with each other, both may run the same group",
+    fix: "Set up fencing for the pair",
+  }),
+  "needs-unfencing": (agent: string) => ({
+    cause: `Fencing cannot isolate a node: ${unfencingText(agent)}`,
+    fix: powerFencingFix,
+  }),
+  disabled: () => ({ cause: "Fencing is disabled in Pacemaker (stonith-enabled)", fix: revertFix }),
+  "device-missing": () => ({
+    cause: "A node cannot be fenced: Pacemaker has no fence device for it",
+    fix: revertFix,
+  }),
+  "watchdog-inactive": (engine: MscsPolicy["engine"]) =>
+    engine === "made"
+      ? 'Watchdog fencing is not active: it begins when sbd runs on both nodes. If both are up and this persists, see "journalctl -u sbd" on them'
+      : "Watchdog fencing is not active: stonith-watchdog-timeout is not set in Pacemaker",
+  "device-unverified": (device: string, why: string | null) =>
+    `Fence device ${device} is not verified: ${why ?? "it has not been checked yet"}`,
+  "device-broken": (device: string, why: string | null) => ({
+    cause: `Fence device ${device} is not working: ${why ?? "its check failed"}`,
+    fix: "Repair it; if the problem is still shown a minute later, clear the pair's failures",
+  }),
+  "has-substitute": (gap: FoundGap, substitute: string) =>
+    `${gapText(renderGap(gap))}. Until then, its node is fenced by ${substitute}`,
+  "test-failed": (node: string, failure: string) => ({
+    cause: `The last fence test of ${node} failed. ${failure}`.replace(/\.$/, ""),
+    ...gapFix(fixWith`Repair its fencing, then ${{ kind: "drill", target: node }}.`),
+  }),
+
+  "not-managed": () => notApplicable("Bulkhead does not manage the fencing of an adopted pair."),
+  "not-needed": () => notApplicable("No group waits for fencing."),
+  devices: (policy: MscsPolicy) =>
+    passed(`${policy.fencing && fencingSummary(policy.fencing)} for ${nodesOf(policy).join(" and ")}`),
+  "no-device": (missing: { node: string; agent: string }[], hasOthers: boolean) =>
+    failed(
+      missing.map(({ node, agent }) => `${node} has no fence device${hasOthers ? ` of type ${agent}` : ""}.`),
+      "Set fencing parameters for both nodes.",
+      missing.map(({ node, agent }) => `${node} ${agent}`),
+    ),
+  "nothing-to-query": () => notApplicable("The pair has no fencing."),
+  "only-watchdogs": () => notApplicable("The pair is fenced only by its watchdogs."),
+  "none-queried": (node: string, said?: string) => skipped(said || `${node} could not query them.`),
+  "some-not-queried": skipped,
+  "devices-respond": (tried: FencingFact[]) => passed(tried.map(responseText).join("\n")),
+  "devices-faulty": (broken: FencingFact[], miswired: FencingFact[]) =>
+    failed(
+      [...broken.map(responseText), ...miswired.map(miswiredText)],
+      "Correct the address, plug and credentials of the device in the fleet file, and check that this node can reach it.",
+      [...broken.map(({ target }) => target), ...miswired.map(({ target }) => `${target} off`)],
+    ),
+  watchdog: ({ watchdog }: NodeFacts) =>
+    watchdog === null ? notApplicable("There is no watchdog device.") : passed(watchdog),
+
+  "assumed-dead": (node: string) =>
+    `The pair has no fencing: ${node} is only assumed to be dead. If it is still running, the same groups may run on both nodes.`,
+  "fencing-fails": (node: string, agent: string | null) => {
+    const cause =
+      agent === null
+        ? "Watchdog fencing is not active"
+        : `The fence device for ${node} failed its last check`;
+    return `${cause}. The groups on ${node} are not taken over until fencing succeeds.`;
+  },
+  "watchdog-resets": (node: string) => `${node} loses quorum, so its watchdog resets it.`,
+  "waits-for-watchdog": (node: string, waitS: number) =>
+    `The takeover waits ${waitS} s, until the watchdog of ${node} must have reset it.`,
+
+  "slow-fallback": ({ cluster, fencing, tokenMs }: MscsPolicy) => ({
+    message:
+      "If a node is lost together with its first fence device, the failover waits a minute or more for that device.",
+    evidence: [`${fencing?.agent} has no ${attemptParameter}.`],
+    fix: `Add ${attemptParameter}: ${shortAttemptS(tokenMs)}s to mscs.${cluster}.fencing.parameters. Then run a drill, to see that the device is fast enough.`,
+  }),
+  "waits-for-fencing": (group: string, resource: string, witness: string) => ({
+    message: `If a node loses power together with its fence device, ${group} stops committing until that node is fenced another way.`,
+    evidence: [`Resource ${resource} waits for fencing.`],
+    fix: `Open TCP port ${termPort} on ${witness}, and set waitForFencing: false for ${group}/${resource}. That restarts nothing.`,
+  }),
+});
+
 /** If no group waits for fencing, the pair needs none, and a broken device only fails to reset a lost node. */
-function weighed({ groups, fencing }: MscsPolicy, gaps: Gap[]): Gap[] {
+function weighed({ groups, fencing }: MscsPolicy, gaps: FoundGap[]): FoundGap[] {
   if (needsFencing(groups)) return gaps;
   return fencing === null ? [] : gaps.map((gap) => ({ ...gap, level: "warning" }));
 }
 
-function unusableFencing(policy: MscsPolicy): Gap[] {
-  if (policy.fencing === null) {
-    const cause =
-      "There is no fencing: if the nodes lose contact with each other, both may run the same group";
-    return [
-      { ...fault(gapKeys.noFencing, cause, "Set up fencing for the pair"), result: splitBrainResult(policy) },
-    ];
-  }
+function unusableFencing(policy: MscsPolicy): FoundGap[] {
+  if (policy.fencing === null)
+    return [{ ...fault(gapKeys.noFencing, say("no-fencing")), result: splitBrainResult(policy) }];
   const { agent } = fenceDevicesOf(policy.fencing).find((device) => needsUnfencing(device.agent)) ?? {};
   if (policy.engine === "adopted" || agent === undefined) return [];
-  const cause = `Fencing cannot isolate a node: ${unfencingText(agent)}`;
-  return [{ ...fault("unfencing", cause, powerFencingFix), result: "fail" }];
+  return [{ ...fault("unfencing", say("needs-unfencing", agent)), result: "fail" }];
 }
 
-function brokenFencing(policy: MscsPolicy, view: ClusterView): Gap[] {
+function brokenFencing(policy: MscsPolicy, view: ClusterView): FoundGap[] {
   const { fencing, engine, nodes } = policy;
   if (fencing === null || unusableFencing(policy).length > 0) return [];
-  const revert = "Revert this change";
-  if (!view.fencingEnabled)
-    return [fault(gapKeys.fencingDisabled, "Fencing is disabled in Pacemaker (stonith-enabled)", revert)];
+  if (!view.fencingEnabled) return [fault(gapKeys.fencingDisabled, say("disabled"))];
   const devices = fenceDevicesOf(fencing);
   const seen = view.fencing.filter(({ device }) => device !== watchdogId);
   if (seen.length < (engine === "made" ? nodes.length * devices.length : Math.min(devices.length, 1)))
-    return [
-      fault("fence-device missing", "A node cannot be fenced: Pacemaker has no fence device for it", revert),
-    ];
+    return [fault("fence-device missing", say("device-missing"))];
+  const lacksWatchdog = fencing.watchdog && seen.length === view.fencing.length;
   return [
-    ...(fencing.watchdog && seen.length === view.fencing.length ? [inactiveWatchdog(policy)] : []),
+    ...(lacksWatchdog ? [fault("watchdog inactive", say("watchdog-inactive", engine))] : []),
     ...seen.flatMap((device) => deviceGaps(device, substituteFor(policy, view, device))),
   ];
-}
-
-function inactiveWatchdog({ engine }: MscsPolicy): Gap {
-  return fault(
-    "watchdog inactive",
-    engine === "made"
-      ? 'Watchdog fencing is not active: it begins when sbd runs on both nodes. If both are up and this persists, see "journalctl -u sbd" on them'
-      : "Watchdog fencing is not active: stonith-watchdog-timeout is not set in Pacemaker",
-  );
 }
 
 /** A working device that fences the same node. */
@@ -108,106 +175,60 @@ function substituteFor({ fencing, nodes }: MscsPolicy, view: ClusterView, { devi
   return order?.find((id) => view.fencing.some((other) => other.device === id && other.working === true));
 }
 
-function deviceGaps({ device, working, why }: DeviceView, substitute: string | undefined): Gap[] {
+function deviceGaps({ device, working, why }: DeviceView, substitute: string | undefined): FoundGap[] {
   if (working === true) return [];
   const gap =
     working === null
-      ? unknown(
-          `fence-device ${device}`,
-          `Fence device ${device} is not verified: ${why ?? "it has not been checked yet"}`,
-        )
-      : fault(
-          gapKeys.fenceDeviceFails(device),
-          `Fence device ${device} is not working: ${why ?? "its check failed"}`,
-          "Repair it; if the problem is still shown a minute later, clear the pair's failures",
-        );
-  return [
-    substitute ? warning(gap.key, `${gapText(gap)}. Until then, its node is fenced by ${substitute}`) : gap,
-  ];
+      ? unknown(`fence-device ${device}`, say("device-unverified", device, why))
+      : fault(gapKeys.fenceDeviceFails(device), say("device-broken", device, why));
+  return [substitute ? warning(gap.key, say("has-substitute", gap, substitute)) : gap];
 }
 
-function failedFenceTests({ policy, failedTests = [] }: LivePair): Gap[] {
+function failedFenceTests({ policy, failedTests = [] }: LivePair): FoundGap[] {
   return failedTests.map(({ node, failure }) => ({
     key: `fence-test ${node}`,
-    cause: `The last fence test of ${node} failed. ${failure}`.replace(/\.$/, ""),
-    ...gapFix(fixWith`Repair its fencing, then ${{ kind: "drill", target: node }}.`),
+    text: say("test-failed", node, failure),
     ...(needsFencing(policy.groups) ? { level: "fault", isFailedTest: true } : { level: "warning" }),
   }));
 }
 
-function hasDevices({ engine, fencing, groups, nodes }: MscsPolicy): ValidationTest {
-  const test = subject("fencing", "The pair has fencing for both nodes");
-  if (engine === "adopted" && fencing === null)
-    return notApplicable(test, "Bulkhead does not manage the fencing of an adopted pair.");
-  if (fencing === null && !needsFencing(groups)) return notApplicable(test, "No group waits for fencing.");
+function hasDevices(policy: MscsPolicy): Outcome {
+  const { engine, fencing, groups } = policy;
+  if (fencing === null && engine === "adopted") return say("not-managed");
+  if (fencing === null && !needsFencing(groups)) return say("not-needed");
   const devices = fenceDevicesOf(fencing);
-  const lost = devices.flatMap(({ agent, nodes: named, parameters }) =>
-    nodes
-      .filter(({ node }) => !Object.hasOwn(named, node) && !("pcmk_host_map" in parameters))
-      .map(
-        ({ node }): Found => [
-          `${node} ${agent}`,
-          `${node} has no fence device${devices.length > 1 ? ` of type ${agent}` : ""}.`,
-        ],
-      ),
+  const missing = devices.flatMap(({ agent, nodes, parameters }) =>
+    nodesOf(policy)
+      .filter((node) => !Object.hasOwn(nodes, node) && !("pcmk_host_map" in parameters))
+      .map((node) => ({ node, agent })),
   );
-  return passOrFail(test, lost, {
-    fine: `${fencing && fencingSummary(fencing)} for ${nodes.map(({ node }) => node).join(" and ")}`,
-    cure: "Set fencing parameters for both nodes.",
-  });
+  return missing.length > 0 ? say("no-device", missing, devices.length > 1) : say("devices", policy);
 }
 
-function fencingResponds({ node, fencing }: NodeFacts, { policy, known }: Inspection): ValidationTest {
-  const test = subject("fencing-answers", "The fence devices respond", node);
-  if (policy.fencing === null) return notApplicable(test, "The pair has no fencing.");
-  if (policy.fencing.agent === null) return notApplicable(test, "The pair is fenced only by its watchdogs.");
+function responds({ node, fencing }: NodeFacts, { policy, known }: Inspection): Outcome {
+  if (policy.fencing === null) return say("nothing-to-query");
+  if (policy.fencing.agent === null) return say("only-watchdogs");
   const tried = (fencing ?? []).filter(({ works }) => works !== null);
   const untried = fencing?.find(({ works }) => works === null);
-  if (tried.length === 0) return skipped(test, untried?.said || `${node} could not query them.`);
-  const faults = tried
-    .filter(({ works }) => works === false)
-    .map(({ target, said }): Found => [target, `${target}: ${said}`]);
+  if (tried.length === 0) return say("none-queried", node, untried?.said);
+  const broken = tried.filter(({ works }) => works === false);
   // Fencing would report success without touching the node.
-  const wrong = tried
+  const miswired = tried
     .filter((fact) => fact.works && isReportedOff(fact))
-    .filter(({ target }) => known.some((facts) => facts.node === target))
-    .map(
-      ({ target }): Found => [
-        `${target} off`,
-        `The fence device for ${target} reports it as off, but it is running: the device controls a different machine.`,
-      ],
-    );
-  if (untried && faults.length + wrong.length === 0) return skipped(test, untried.said);
-  return passOrFail(test, [...faults, ...wrong], {
-    fine: tried.map(({ target, said }) => `${target}: ${said}`).join("\n"),
-    cure: "Correct the address, plug and credentials of the device in the fleet file, and check that this node can reach it.",
-  });
+    .filter(({ target }) => known.some((facts) => facts.node === target));
+  if (broken.length + miswired.length > 0) return say("devices-faulty", broken, miswired);
+  return untried ? say("some-not-queried", untried.said) : say("devices-respond", tried);
 }
 
-/** Informational only. The test of the prerequisites reports what watchdog fencing lacks. */
-function watchdog({ node, watchdog: device }: NodeFacts): ValidationTest {
-  const test = subject("watchdog", "Watchdog", node);
-  return device === null ? notApplicable(test, "There is no watchdog device.") : passed(test, device);
-}
-
-function fencingWarnings({ policy, state, membership }: Scenario): string[] {
-  if (membership.lost.length === 0 || !membership.hasQuorum || !needsFencing(policy.groups)) return [];
-  if (policy.fencing === null) {
-    return membership.lost.map(
-      (node) =>
-        `The pair has no fencing: ${node} is only assumed to be dead. If it is still running, the same groups may run on both nodes.`,
-    );
-  }
-  const cause = (node: string) =>
-    policy.fencing?.agent === null
-      ? "Watchdog fencing is not active"
-      : `The fence device for ${node} failed its last check`;
+function fencingWarnings({ policy: { fencing, groups }, state, membership }: Scenario): Message[] {
+  if (!membership.hasQuorum || !needsFencing(groups)) return [];
+  if (fencing === null) return membership.lost.map((node) => say("assumed-dead", node));
   return membership.lost
     .filter((node) => state.brokenFencing.includes(node))
-    .map((node) => `${cause(node)}. The groups on ${node} are not taken over until fencing succeeds.`);
+    .map((node) => say("fencing-fails", node, fencing.agent));
 }
 
-export function watchdogWarnings({ policy, state, membership }: Scenario): string[] {
+export function watchdogWarnings({ policy, state, membership }: Scenario): Message[] {
   const watchdog = watchdogOf(policy);
   if (watchdog === null) return [];
   const { members, cutOff, lost, hasQuorum } = membership;
@@ -217,28 +238,18 @@ export function watchdogWarnings({ policy, state, membership }: Scenario): strin
   const resetting = [...(hasQuorum ? [] : members), ...cutOff].filter((node) => hadQuorum && isUp(node));
   const waitedFor = hasQuorum && policy.fencing?.agent === null && needsFencing(policy.groups) ? lost : [];
   return [
-    ...resetting.map((node) => `${node} loses quorum, so its watchdog resets it.`),
+    ...resetting.map((node) => say("watchdog-resets", node)),
     ...waitedFor
       .filter((node) => !state.brokenFencing.includes(node))
-      .map(
-        (node) => `The takeover waits ${watchdog.waitS} s, until the watchdog of ${node} must have reset it.`,
-      ),
+      .map((node) => say("waits-for-watchdog", node, watchdog.waitS)),
   ];
 }
 
-function slowFallback({ cluster, engine, fencing, groups, nodes, tokenMs }: MscsPolicy): Suggestion[] {
+function slowFallback(policy: MscsPolicy): Suggestion[] {
+  const { engine, fencing, groups, nodes } = policy;
   const isUnlimited = nodes.some(({ node }) => limitedAttempts(fencing, node)[0] === false);
   if (engine === "adopted" || !isUnlimited || !needsFencing(groups)) return [];
-  return [
-    {
-      code: "slow-fence-fallback",
-      service: null,
-      message:
-        "If a node is lost together with its first fence device, the failover waits a minute or more for that device.",
-      evidence: [`${fencing?.agent} has no ${attemptParameter}.`],
-      fix: `Add ${attemptParameter}: ${shortAttemptS(tokenMs)}s to mscs.${cluster}.fencing.parameters. Then run a drill, to see that the device is fast enough.`,
-    },
-  ];
+  return [{ code: "slow-fence-fallback", service: null, text: say("slow-fallback", policy) }];
 }
 
 function waitingDatabases({ engine, witness, groups }: MscsPolicy): Suggestion[] {
@@ -250,9 +261,7 @@ function waitingDatabases({ engine, witness, groups }: MscsPolicy): Suggestion[]
       .map(({ name }) => ({
         code: "waits-for-fencing",
         service: group.name,
-        message: `If a node loses power together with its fence device, ${group.name} stops committing until that node is fenced another way.`,
-        evidence: [`Resource ${name} waits for fencing.`],
-        fix: `Open TCP port ${termPort} on ${witness.node}, and set waitForFencing: false for ${group.name}/${name}. That restarts nothing.`,
+        text: say("waits-for-fencing", group.name, name, witness.node),
       })),
   );
 }

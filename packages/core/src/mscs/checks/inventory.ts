@@ -1,160 +1,155 @@
 /** Inventory tests of a pair's validation: the two machines match, and each has the required software. */
 
-import { checkMinimumVersion, tooOldFix } from "../../fleet/index.ts";
+import { checkMinimumVersion, defineMessages, tooOldFix } from "../../fleet/index.ts";
+import type { MscsPolicy } from "../types.ts";
 import { clockSkewFix, clockSkewText, maxClockSkewMs } from "../validation/clock.ts";
-import {
-  type Found,
-  failed,
-  type Inspected,
-  type Inspection,
-  installHint,
-  passed,
-  passOrFail,
-  sameOnBothNodes,
-  skipped,
-  subjectsOf,
-  warned,
-} from "../validation/facts.ts";
-import type { NodeFacts, WitnessFacts } from "../validation/node-facts.ts";
-import type { ValidationTest } from "../validation/report.ts";
+import { type Inspected, type Inspection, installHint, onNodes } from "../validation/facts.ts";
+import type { NodeFacts, SystemFacts, WitnessFacts } from "../validation/node-facts.ts";
+import { failed, type Outcome, passed, skipped, warned } from "../validation/outcomes.ts";
+import { notCompared, passedWith, type Row, rowsOf, sameOnBoth } from "../validation/rows.ts";
 import type { PairCheck } from "./check.ts";
 
-const subject = subjectsOf("inventory");
+type Machine = Inspected<NodeFacts | WitnessFacts>;
+
+const row = rowsOf("inventory");
 
 export const inventoryChecks: readonly PairCheck[] = [{ test: inventoryTests }];
 
-function inventoryTests(inspection: Inspection): ValidationTest[] {
+function inventoryTests({ nodes, witness, known, policy }: Inspection): Row[] {
+  const machines: readonly Machine[] = witness === null ? nodes : [...nodes, witness];
+  const inspected = machines.filter(({ facts }) => facts !== null);
+  const os = sameOnBoth(known, ({ system }) => system.os, say("os-fix"));
+  const architecture = sameOnBoth(known, ({ system }) => system.architecture, say("architecture-fix"));
+  const engine = sameOnBoth(known, engineVersions, say("engine-fix"));
   return [
-    ...inspection.nodes.map(inspectionSucceeded),
-    ...(inspection.witness === null ? [] : [inspectionSucceeded(inspection.witness)]),
-    differentMachines(inspection),
-    sameOnBothNodes(subject("os", "Same operating system"), inspection, {
-      of: ({ system }) => system.os,
-      cure: "Install the same release on both nodes. Agents and databases from different releases may be incompatible.",
-    }),
-    sameOnBothNodes(subject("architecture", "Same CPU architecture"), inspection, {
-      of: ({ system }) => system.architecture,
-      cure: "Use two machines with the same architecture. Data files are not portable between architectures.",
-    }),
-    sameOnBothNodes(subject("engine", "Same versions of Pacemaker and Corosync"), inspection, {
-      of: (facts) => versionsText(facts, ["corosync", "pacemakerd"]),
-      cure: "Install the same versions of corosync and pacemaker on both nodes.",
-    }),
-    kernels(inspection),
-    ...inspection.known.flatMap((facts) => [programs(inspection, facts), resourceAgents(facts)]),
-    postgresVersions(inspection),
-    ...clocks(inspection),
+    ...onNodes(machines, (machine) => row("answers", "The machine could be inspected", answers(machine))),
+    row("machines", "Nodes and witness are different machines", differentMachines(machines)),
+    row("os", "Same operating system", os),
+    row("architecture", "Same CPU architecture", architecture),
+    row("engine", "Same versions of Pacemaker and Corosync", engine),
+    row("kernel", "Same kernel", kernels(known)),
+    ...onNodes(known, (facts) => [
+      row("programs", "Pacemaker and Corosync are installed", programs(facts, policy)),
+      row("agents", "Resource and fence agents are installed", resourceAgents(facts)),
+    ]),
+    row("postgresql", "Same version of PostgreSQL", postgresVersions(known)),
+    ...onNodes(inspected, (one) => row("clock", "The clock is accurate and synchronized", clock(one))),
   ];
 }
 
-function inspectionSucceeded({ node, facts, why }: Inspected<NodeFacts | WitnessFacts>): ValidationTest {
-  const test = subject("answers", "The machine could be inspected", node);
-  if (facts !== null) return passed(test, `${facts.system.os}, kernel ${facts.system.kernel}`);
-  return failed(
-    test,
-    why ?? "It did not respond.",
-    `Enroll ${node} and wait for its agent to connect, then run the validation again.`,
-  );
+const notInstalled = (name: string): string => `${name} is not installed.`;
+
+const clockText = (aheadMs: number, slackMs: number): string =>
+  `${clockSkewText(aheadMs)} the controller (± ${(slackMs / 1000).toFixed(1)} s)`;
+
+const say = defineMessages({
+  inspected: ({ os, kernel }: SystemFacts) => passed(`${os}, kernel ${kernel}`),
+  "not-inspected": (node: string, why: string | null) =>
+    failed(
+      why ?? "It did not respond.",
+      `Enroll ${node} and wait for its agent to connect, then run the validation again.`,
+    ),
+  "different-machines": (count: number) => passed(`${count} machines with different machine IDs`),
+  "same-machine": (clones: { node: string; first: string; id: string }[]) =>
+    failed(
+      clones.map(({ node, first, id }) => `${first} and ${node} are the same machine (machine ID ${id}).`),
+      "Use a separate machine for each. A cloned machine needs a new machine ID (systemd-machine-id-setup).",
+      clones.map(({ node }) => node),
+    ),
+  "os-fix": () =>
+    "Install the same release on both nodes. Agents and databases from different releases may be incompatible.",
+  "architecture-fix": () =>
+    "Use two machines with the same architecture. Data files are not portable between architectures.",
+  "engine-fix": () => "Install the same versions of corosync and pacemaker on both nodes.",
+  "kernels-differ": (a: NodeFacts, b: NodeFacts) =>
+    warned(
+      `${a.node} runs ${a.system.kernel}, ${b.node} runs ${b.system.kernel}`,
+      "Finish the update, so that both nodes run the same kernel.",
+    ),
+  "programs-old": (old: NodeFacts["programs"]) => {
+    const lines = old.map(({ name, version }) => `${checkMinimumVersion(name, version)}.`);
+    return failed(lines.join("\n"), `${tooOldFix}.`, ["old"]);
+  },
+  "programs-missing": (names: string[], system: SystemFacts) =>
+    failed(names.map(notInstalled), installHint(system, "pair"), names),
+  "agents-installed": ({ agents }: NodeFacts) =>
+    passed(agents.map(({ agent }) => agent).join(", ") || "The policy needs none."),
+  "agents-missing": (agents: string[], { node, system }: NodeFacts) =>
+    failed(
+      agents.map(notInstalled),
+      `On ${node}, install the package that contains the agent. For the standard agents, run: ${installHint(system, "resourceAgents", "fenceAgents")}`,
+      agents,
+    ),
+  "no-postgresql": () => passed("The pair does not run PostgreSQL."),
+  "postgresql-missing": (servers: { node: string; resource: string }[]) =>
+    failed(
+      servers.map(({ node, resource }) => `${node} has no server for ${resource}.`),
+      "Install the same PostgreSQL version on both nodes.",
+      servers.map(({ node, resource }) => `${node} ${resource}`),
+    ),
+  "postgresql-fix": () =>
+    "Install the same major version on both nodes: a server cannot open the data of another major version.",
+  "clock-unknown": () => skipped("The clock could not be compared."),
+  "clock-accurate": (aheadMs: number, slackMs: number) => passed(clockText(aheadMs, slackMs)),
+  "clock-wrong": (aheadMs: number, slackMs: number) => failed(clockText(aheadMs, slackMs), clockSkewFix),
+  "clock-not-kept": (aheadMs: number, slackMs: number) =>
+    warned(`${clockText(aheadMs, slackMs)}, but no time service keeps it in sync.`, clockSkewFix),
+});
+
+function answers({ node, facts, why }: Machine): Outcome {
+  return facts === null ? say("not-inspected", node, why) : say("inspected", facts.system);
 }
 
-function differentMachines({ nodes, witness }: Inspection): ValidationTest {
-  const all = [...nodes, ...(witness === null ? [] : [witness])];
-  const seen = all.flatMap(({ node, facts }) =>
-    facts === null ? [] : [{ node, id: facts.system.machineId }],
-  );
-  const faults = seen.flatMap(({ node, id }, index): Found[] => {
-    const counterpart = seen.slice(0, index).find((other) => other.id === id);
-    return counterpart
-      ? [[node, `${counterpart.node} and ${node} are the same machine (machine ID ${id}).`]]
-      : [];
+function differentMachines(machines: readonly Machine[]): Outcome {
+  const seen = onNodes(machines, ({ facts }) => facts?.system);
+  const clones = seen.flatMap(({ node, machineId: id }, index) => {
+    const first = seen.slice(0, index).find(({ machineId }) => machineId === id);
+    return first ? [{ node, first: first.node, id }] : [];
   });
-  return passOrFail(subject("machines", "Nodes and witness are different machines"), faults, {
-    fine: `${seen.length} machines with different machine IDs`,
-    cure: "Use a separate machine for each. A cloned machine needs a new machine ID (systemd-machine-id-setup).",
-  });
+  return clones.length > 0 ? say("same-machine", clones) : say("different-machines", seen.length);
 }
 
 /** Different kernels only cause a warning, because they work and are normal during a rolling update. */
-function kernels({ known }: Inspection): ValidationTest {
-  const test = subject("kernel", "Same kernel");
-  const [a, b] = known;
-  if (!a || !b) return skipped(test, "Both nodes must respond for this comparison.");
-  if (a.system.kernel === b.system.kernel) return passed(test, a.system.kernel);
-  return warned(
-    test,
-    `${a.node} runs ${a.system.kernel}, ${b.node} runs ${b.system.kernel}`,
-    "Finish the update, so that both nodes run the same kernel.",
-  );
+function kernels([a, b]: readonly NodeFacts[]): Outcome {
+  if (!a || !b) return notCompared;
+  return a.system.kernel === b.system.kernel ? passedWith([a.system.kernel]) : say("kernels-differ", a, b);
 }
 
-function programs({ policy }: Inspection, { node, programs: list, system }: NodeFacts): ValidationTest {
-  const test = subject("programs", "Pacemaker and Corosync are installed", node);
-  const old = list.flatMap(({ name, version }) => checkMinimumVersion(name, version) ?? []);
-  if (old.length > 0 && policy.engine === "made")
-    return failed(test, ["old", old.map((text) => `${text}.`).join("\n")], `${tooOldFix}.`);
-  const missing = list
-    .filter(({ version }) => version === null)
-    .map(({ name }): Found => [name, `${name} is not installed.`]);
-  return passOrFail(test, missing, {
-    fine: list.map(({ name, version }) => (version === "unknown" ? name : `${name} ${version}`)).join(", "),
-    cure: installHint(system, "pair"),
-  });
+function programs({ programs: list, system }: NodeFacts, { engine }: MscsPolicy): Outcome {
+  const old = list.filter(({ name, version }) => checkMinimumVersion(name, version) !== null);
+  if (old.length > 0 && engine === "made") return say("programs-old", old);
+  const missing = list.filter(({ version }) => version === null).map(({ name }) => name);
+  if (missing.length > 0) return say("programs-missing", missing, system);
+  return passedWith(list.map(({ name, version }) => (version === "unknown" ? name : `${name} ${version}`)));
 }
 
-function resourceAgents({ node, agents, runningPair, system }: NodeFacts): ValidationTest {
+function resourceAgents(facts: NodeFacts): Outcome {
   const comesWithDeployment = (agent: string): boolean =>
-    runningPair === null && agent.startsWith("ocf:bulkhead:");
-  const missing = agents
+    facts.runningPair === null && agent.startsWith("ocf:bulkhead:");
+  const missing = facts.agents
     .filter(({ agent, isInstalled }) => !isInstalled && !comesWithDeployment(agent))
-    .map(({ agent }): Found => [agent, `${agent} is not installed.`]);
-  return passOrFail(subject("agents", "Resource and fence agents are installed", node), missing, {
-    fine: agents.map(({ agent }) => agent).join(", ") || "The policy needs none.",
-    cure: `On ${node}, install the package that contains the agent. For the standard agents, run: ${installHint(system, "resourceAgents", "fenceAgents")}`,
-  });
+    .map(({ agent }) => agent);
+  return missing.length > 0 ? say("agents-missing", missing, facts) : say("agents-installed", facts);
 }
 
-function postgresVersions(inspection: Inspection): ValidationTest {
-  const test = subject("postgresql", "Same version of PostgreSQL");
-  if (inspection.known.every(({ postgres }) => postgres.length === 0))
-    return passed(test, "The pair does not run PostgreSQL.");
-  const missing = inspection.known.flatMap(({ node, postgres }) =>
-    postgres
-      .filter(({ version }) => version === null)
-      .map(({ resource }): Found => [`${node} ${resource}`, `${node} has no server for ${resource}.`]),
-  );
-  if (missing.length > 0)
-    return passOrFail(test, missing, {
-      fine: "",
-      cure: "Install the same PostgreSQL version on both nodes.",
-    });
-  return sameOnBothNodes(test, inspection, {
-    of: ({ postgres }) => postgres.map(({ resource, version }) => `${resource}: ${version}`).join(", "),
-    cure: "Install the same major version on both nodes: a server cannot open the data of another major version.",
-  });
+function postgresVersions(known: readonly NodeFacts[]): Outcome {
+  const servers = onNodes(known, ({ postgres }) => postgres);
+  if (servers.length === 0) return say("no-postgresql");
+  const missing = servers.filter(({ version }) => version === null);
+  if (missing.length > 0) return say("postgresql-missing", missing);
+  const versions = ({ postgres }: NodeFacts) =>
+    postgres.map(({ resource, version }) => `${resource}: ${version}`).join(", ");
+  return sameOnBoth(known, versions, say("postgresql-fix"));
 }
 
-function versionsText({ programs: list }: NodeFacts, names: readonly string[]): string {
-  return names
+function engineVersions({ programs: list }: NodeFacts): string {
+  return ["corosync", "pacemakerd"]
     .map((name) => `${name} ${list.find((program) => program.name === name)?.version ?? "not installed"}`)
     .join(", ");
 }
 
-function clocks({ nodes, witness }: Inspection): ValidationTest[] {
-  const all = [...nodes, ...(witness === null ? [] : [witness])].filter(({ facts }) => facts !== null);
-  return all.map((item) => {
-    const test = subject("clock", "The clock is accurate and synchronized", item.node);
-    if (item.clockAheadMs === null) return skipped(test, "The clock could not be compared.");
-    const off = Math.abs(item.clockAheadMs) - item.clockSlackMs;
-    const found = clockText(item.clockAheadMs, item.clockSlackMs);
-    const cure = clockSkewFix;
-    if (off > maxClockSkewMs) return failed(test, found, cure);
-    const isKept = item.facts?.system.isClockKept ?? null;
-    return isKept === false
-      ? warned(test, `${found}, but no time service keeps it in sync.`, cure)
-      : passed(test, found);
-  });
-}
-
-function clockText(aheadMs: number, slackMs: number): string {
-  return `${clockSkewText(aheadMs)} the controller (± ${(slackMs / 1000).toFixed(1)} s)`;
+function clock({ facts, clockAheadMs: aheadMs, clockSlackMs: slackMs }: Machine): Outcome {
+  if (aheadMs === null) return say("clock-unknown");
+  if (Math.abs(aheadMs) - slackMs > maxClockSkewMs) return say("clock-wrong", aheadMs, slackMs);
+  return say(facts?.system.isClockKept === false ? "clock-not-kept" : "clock-accurate", aheadMs, slackMs);
 }

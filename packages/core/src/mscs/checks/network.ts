@@ -1,91 +1,210 @@
 /** Checks a pair's networks: redundant links between the nodes, and correct, unused addresses. */
-import { canonicalAddress, inSubnet, parseCidr, subnetsOverlap } from "../../fleet/index.ts";
-import type { MscsNetwork, MscsPolicy } from "../types.ts";
+
 import {
-  type Found,
-  failed,
-  type Inspection,
-  notApplicable,
-  passed,
-  passOrFail,
-  perNode,
-  resourcesOf,
-  sameOnBothNodes,
-  skipped,
-  subjectsOf,
-  warned,
-} from "../validation/facts.ts";
-import type { InterfaceFact, NodeFacts } from "../validation/node-facts.ts";
-import type { ValidationTest } from "../validation/report.ts";
+  canonicalAddress,
+  defineMessages,
+  inSubnet,
+  type Message,
+  render,
+  subnetsOverlap,
+} from "../../fleet/index.ts";
+import type { MscsPolicy, MscsResource } from "../types.ts";
+import { type Inspection, isOnNetwork, peerName, resourcesOf } from "../validation/facts.ts";
+import type { InterfaceFact, NodeFacts, PeerFact } from "../validation/node-facts.ts";
+import { failed, notApplicable, type Outcome, passed, skipped, warned } from "../validation/outcomes.ts";
+import { passedWith, perNode, type Row, rowsOf, sameOnBoth } from "../validation/rows.ts";
 import type { Scenario } from "../what-if/reasons.ts";
 import { linksLeft } from "../what-if/votes.ts";
-import { type Gap, type LivePair, type PairCheck, type PairSetup, warning } from "./check.ts";
+import { type FoundGap, type LivePair, type PairCheck, warning } from "./check.ts";
 
-const subject = subjectsOf("network");
+const row = rowsOf("network");
 
 export const networkChecks: readonly PairCheck[] = [
   {
-    find: singleLink,
+    find: ({ policy }) => (linksLeft(policy, []).length < 2 ? [warning("links", say("single-link"))] : []),
     watch: brokenLinks,
-    test: ({ policy }) => [
-      passed(subject("two-links", "Two networks carry heartbeats"), linksLeft(policy, []).join(" and ")),
-    ],
+    test: ({ policy }) => [row("two-links", "Two networks carry heartbeats", say("links", policy))],
     whatIf: linkWarnings,
   },
-  { test: ({ policy }) => [distinctSubnets(policy)] },
-  { test: perNode(heartbeatAddresses, linksUp, staticAddresses, reachable, heartbeatPorts) },
-  { test: perNode(clientNetworks, namesResolve, portsFree) },
-  { test: (inspection) => [mtuEqual(inspection), groupAddressesFree(inspection)] },
+  { test: ({ policy }) => [row("subnets", "The networks have different subnets", distinctSubnets(policy))] },
+  {
+    test: perNode((facts, inspection) => [
+      row("addresses", "The node has its heartbeat addresses", heartbeatAddresses(facts, inspection)),
+      row("cards", "Each link has its own working network interface", linksUp(facts, inspection)),
+      row("fixed", "The addresses are static", staticAddresses(facts)),
+      ...peerRows(facts, inspection),
+    ]),
+  },
+  {
+    test: perNode((facts, inspection) => [
+      row("clients", "Group addresses match the network interfaces", clientNetworks(facts, inspection)),
+      row("names", "The pair's host names resolve", namesResolve(facts)),
+      row("ports", "The ports for Corosync and the groups are free", portsFree(facts)),
+    ]),
+  },
+  {
+    test: (inspection) => [
+      row("mtu", "Same MTU at both ends of each link", mtuEqual(inspection)),
+      row("group-addresses", "The group addresses are free, or used by the pair", addressesFree(inspection)),
+    ],
+  },
 ];
 
-function singleLink({ policy }: PairSetup): Gap[] {
-  const cause = "Only one network carries heartbeats: its cable or switch is a single point of failure";
-  return linksLeft(policy, []).length < 2 ? [warning("links", cause, "Add a second one")] : [];
+function peerRows(facts: NodeFacts, inspection: Inspection): Row[] {
+  if (facts.peers.length === 0) return [row("reachable", "The peer is reachable", say("no-network-tested"))];
+  const name = peerName(inspection.policy, facts.node);
+  return [
+    ...facts.peers.map((peer) =>
+      row(`reachable.${peer.network}`, `The peer is reachable on network ${peer.network}`, reachable(peer)),
+    ),
+    ...facts.peers.map((peer) => {
+      const title = `The heartbeat port of ${name} is open on ${peer.network}`;
+      return row(`heartbeat-port.${peer.network}`, title, heartbeatPort(peer, facts, inspection));
+    }),
+  ];
 }
 
-function brokenLinks({ policy, view }: LivePair): Gap[] {
-  const links = linksLeft(policy, []);
-  return (view?.networks ?? [])
-    .filter(
-      ({ name, state }) =>
-        links.length > 1 && links.includes(name) && ["down", "partitioned"].includes(state),
-    )
-    .map(({ name, state }) =>
-      warning("links", `Network ${name} is ${state}: only one other network carries heartbeats`, "Repair it"),
+const responseText = ({ address, roundTripMs }: PeerFact): string =>
+  `${address} responds${roundTripMs === null ? "" : ` in ${roundTripMs.toFixed(1)} ms`}`;
+
+const say = defineMessages({
+  "single-link": () => ({
+    cause: "Only one network carries heartbeats: its cable or switch is a single point of failure",
+    fix: "Add a second one",
+  }),
+  "link-broken": (network: string, state: string) => ({
+    cause: `Network ${network} is ${state}: only one other network carries heartbeats`,
+    fix: "Repair it",
+  }),
+
+  "unknown-network": (network: string) => `The pair has no network ${network}.`,
+  "clients-cut-off": (network: string) =>
+    `${network} carries no heartbeats, so no group moves, although clients on it are cut off. Move the groups manually if only one node has lost it.`,
+  "last-link": (network: string) =>
+    `${network} is the last network with heartbeats: losing it splits the pair.`,
+
+  links: (policy: MscsPolicy) => passed(linksLeft(policy, []).join(" and ")),
+  subnets: (networks: MscsPolicy["networks"]) =>
+    passed(networks.map(({ name, subnet }) => `${name} ${subnet}`).join(", ") || "one network"),
+  "subnets-overlap": (overlaps: [string, string][]) =>
+    failed(
+      overlaps.map(([a, b]) => `${a} and ${b} overlap: the kernel would route both through one interface.`),
+      "Give each network its own subnet.",
+      overlaps.map(([, name]) => name),
+    ),
+  "addresses-assigned": (facts: NodeFacts, addresses: string[]) =>
+    passed(addresses.map((address) => `${address} on ${interfaceWith(facts, address)?.name}`).join(", ")),
+  "addresses-missing": ({ node }: NodeFacts, addresses: string[]) =>
+    failed(
+      addresses.map((address) => `${address} is not assigned to any interface on ${node}.`),
+      "Configure the address on the node, or correct it in the fleet file.",
+      addresses,
+    ),
+  "interfaces-up": (names: string[]) => passed(names.join(", ") || "none found"),
+  "interfaces-faulty": (down: string[], shared: string[]) =>
+    failed(
+      [
+        ...down.map((name) => `${name} is down or has no cable.`),
+        ...shared.map((name) => `Both links use ${name}, which makes it a single point of failure.`),
+      ],
+      "Connect the interface and bring it up. Use a separate interface for each link.",
+      [...down, ...shared.map(() => "shared")],
+    ),
+  "addresses-static": () => passed("No address was assigned by DHCP."),
+  "addresses-leased": (nics: InterfaceFact[]) => {
+    const leased = nics.flatMap(({ name, addresses }) =>
+      addresses.filter(({ isDynamic }) => isDynamic).map(({ address }) => `${address} on ${name}`),
     );
+    return warned(
+      `Assigned by DHCP or a router: ${leased.join(", ")}.`,
+      "Configure static addresses. A pair must not depend on a DHCP server.",
+      [nics.map(({ name }) => name).join()],
+    );
+  },
+
+  "no-network-tested": () => skipped("No network was tested."),
+  "peer-reachable": (peer: PeerFact) => passed(`${responseText(peer)}.`),
+  "peer-unreachable": ({ address }: PeerFact) =>
+    failed(
+      `${address} does not respond.`,
+      "Check the cables, switches, VLANs and firewalls between the nodes on this network.",
+    ),
+  "large-packets-lost": (peer: PeerFact) =>
+    warned(
+      `${responseText(peer)}, but not to full-size packets.`,
+      "Set the same MTU on both interfaces and on every switch between them.",
+    ),
+  "mtu-fix": () => "Set the same MTU on both interfaces of each link.",
+
+  "port-open": (address: string, port: number) => passed(`${address} responds on UDP ${port}.`),
+  "port-used-by-pair": (pair: string) => notApplicable(`Pair ${pair} is running and uses the port.`),
+  "port-not-tested": () =>
+    skipped("Both nodes must test the port at the same time, and one of them could not."),
+  "port-blocked": (node: string, peer: { name: string; address: string }, port: number) =>
+    failed(
+      `${node} gets no response from ${peer.address} on UDP ${port}.`,
+      `Open UDP ${port} for ${node} in the firewall of ${peer.name}, and in any firewall between them.`,
+    ),
+
+  "interfaces-match": () => passed("Every group address has an interface and a subnet on this node."),
+  "interfaces-mismatch": (resources: { full: string; why: Message }[]) =>
+    failed(
+      resources.map(({ full, why }) => `${full}: ${render(why)}`),
+      "Omit interface in the fleet file so that each node selects one by subnet, or configure the interface on the node.",
+      resources.map(({ full }) => full),
+    ),
+  "no-subnet": (node: string, address: string) => `${node} has no interface in the subnet of ${address}.`,
+  "no-interface": (node: string, nic: string) => `${node} has no interface ${nic}.`,
+  "other-subnet": (address: string, nic: string) => `${address} is not in any subnet of ${nic}.`,
+
+  "no-address": () => notApplicable("No group has an address."),
+  "addresses-not-checked": () => skipped("Neither node could check them."),
+  "addresses-taken": (taken: NodeFacts["groupAddresses"]) =>
+    failed(
+      taken.map(({ address, where }) => `${address} is used by another machine (${where ?? "unknown"}).`),
+      "If the address is new in the fleet file, choose a free one. If the group already serves clients on it, remove it from the other machine.",
+      taken.map(({ address }) => address),
+    ),
+  "names-unresolved": (names: string[]) =>
+    warned(
+      `Not resolved: ${names.join(", ")}. Pacemaker uses addresses, but tools and people use names.`,
+      "Add the names to DNS, or to /etc/hosts on both nodes.",
+      [names.join()],
+    ),
+  "ports-used-by-pair": (pair: string) => passed(`Pair ${pair} is running and uses its ports.`),
+  "ports-taken": (ports: NodeFacts["ports"]) =>
+    failed(
+      ports.map(({ port, protocol, heldBy }) => `${protocol} ${port} is in use by ${heldBy}.`),
+      "Find out what the program serves. If nothing needs it, or the pair is to take over its work, stop it and keep it from starting at boot.",
+      ports.map(({ port }) => `${port}`),
+    ),
+});
+
+function brokenLinks({ policy, view }: LivePair): FoundGap[] {
+  const links = linksLeft(policy, []);
+  if (view === null || links.length < 2) return [];
+  return view.networks
+    .filter(({ name, state }) => links.includes(name) && ["down", "partitioned"].includes(state))
+    .map(({ name, state }) => warning("links", say("link-broken", name, state)));
 }
 
-function linkWarnings({ policy, state, membership, event }: Scenario): string[] {
+function linkWarnings({ policy, state, membership, event }: Scenario): Message[] {
   if (event.kind !== "linkLoss" || membership.cutOff.length > 0) return [];
   const network = policy.networks.find((item) => item.name === event.network);
-  if (network === undefined) return [`The pair has no network ${event.network}.`];
-  if (network.link === null) {
-    return [
-      `${network.name} carries no heartbeats, so no group moves, although clients on it are cut off. Move the groups manually if only one node has lost it.`,
-    ];
-  }
-  const left = linksLeft(policy, [...state.deadNetworks, event.network]);
-  return left.length === 1
-    ? [`${left[0]} is the last network with heartbeats: losing it splits the pair.`]
-    : [];
+  if (network === undefined) return [say("unknown-network", event.network)];
+  if (network.link === null) return [say("clients-cut-off", network.name)];
+  const [last, other] = linksLeft(policy, [...state.deadNetworks, event.network]);
+  return last !== undefined && other === undefined ? [say("last-link", last)] : [];
 }
 
-function distinctSubnets({ networks }: MscsPolicy): ValidationTest {
-  const faults = networks.flatMap(({ name, subnet }, index) =>
+function distinctSubnets({ networks }: MscsPolicy): Outcome {
+  const overlaps = networks.flatMap(({ name, subnet }, index) =>
     networks
       .slice(0, index)
       .filter((other) => subnetsOverlap(subnet, other.subnet))
-      .map(
-        (other): Found => [
-          name,
-          `${other.name} and ${name} overlap: the kernel would route both through one interface.`,
-        ],
-      ),
+      .map((other): [string, string] => [other.name, name]),
   );
-  return passOrFail(subject("subnets", "The networks have different subnets"), faults, {
-    fine: networks.map(({ name, subnet }) => `${name} ${subnet}`).join(", ") || "one network",
-    cure: "Give each network its own subnet.",
-  });
+  return overlaps.length > 0 ? say("subnets-overlap", overlaps) : say("subnets", networks);
 }
 
 /** The interface that has this address, if any. */
@@ -99,185 +218,101 @@ function heartbeatsOf(policy: MscsPolicy, { node }: NodeFacts): string[] {
   return item ? [item.address, item.secondAddress].filter((address) => address !== null) : [];
 }
 
-function heartbeatAddresses(facts: NodeFacts, { policy }: Inspection): ValidationTest {
-  const addresses = heartbeatsOf(policy, facts);
-  const faults = addresses
-    .filter((address) => !interfaceWith(facts, address))
-    .map((address): Found => [address, `${address} is not assigned to any interface on ${facts.node}.`]);
-  return passOrFail(subject("addresses", "The node has its heartbeat addresses", facts.node), faults, {
-    fine: addresses.map((address) => `${address} on ${interfaceWith(facts, address)?.name}`).join(", "),
-    cure: "Configure the address on the node, or correct it in the fleet file.",
-  });
+function heartbeatAddresses(facts: NodeFacts, { policy }: Inspection): Outcome {
+  const all = heartbeatsOf(policy, facts);
+  const missing = all.filter((address) => !interfaceWith(facts, address));
+  if (missing.length > 0) return say("addresses-missing", facts, missing);
+  return say("addresses-assigned", facts, all);
 }
 
-function linksUp(facts: NodeFacts, { policy }: Inspection): ValidationTest {
+function linksUp(facts: NodeFacts, { policy }: Inspection): Outcome {
   const nics = heartbeatsOf(policy, facts).flatMap((address) => interfaceWith(facts, address) ?? []);
-  const faults = nics
-    .filter(({ isUp }) => !isUp)
-    .map(({ name }): Found => [name, `${name} is down or has no cable.`]);
-  const shared = nics.length > 1 && new Set(nics.map(({ name }) => name)).size === 1;
-  const all: Found[] = shared
-    ? [...faults, ["shared", `Both links use ${nics[0]?.name}, which makes it a single point of failure.`]]
-    : faults;
-  return passOrFail(subject("cards", "Each link has its own working network interface", facts.node), all, {
-    fine: nics.map(({ name }) => name).join(", ") || "none found",
-    cure: "Connect the interface and bring it up. Use a separate interface for each link.",
-  });
+  const names = nics.map(({ name }) => name);
+  const down = nics.filter(({ isUp }) => !isUp).map(({ name }) => name);
+  const shared = names.filter((name, index) => names.indexOf(name) < index);
+  if (down.length + shared.length > 0) return say("interfaces-faulty", down, shared);
+  return say("interfaces-up", names);
 }
 
-function staticAddresses({ node, interfaces }: NodeFacts): ValidationTest {
-  const test = subject("fixed", "The addresses are static", node);
-  const leased = interfaces.flatMap(({ name, addresses }) =>
-    addresses.filter(({ isDynamic }) => isDynamic).map(({ address }) => `${address} on ${name}`),
-  );
-  const nics = interfaces.filter(({ addresses }) => addresses.some(({ isDynamic }) => isDynamic));
-  if (leased.length === 0) return passed(test, "No address was assigned by DHCP.");
-  return warned(
-    test,
-    [nics.map(({ name }) => name).join(), `Assigned by DHCP or a router: ${leased.join(", ")}.`],
-    "Configure static addresses. A pair must not depend on a DHCP server.",
-  );
+function staticAddresses({ interfaces }: NodeFacts): Outcome {
+  const leased = interfaces.filter(({ addresses }) => addresses.some(({ isDynamic }) => isDynamic));
+  return leased.length > 0 ? say("addresses-leased", leased) : say("addresses-static");
 }
 
-function reachable({ node, peers }: NodeFacts): ValidationTest[] {
-  if (peers.length === 0)
-    return [skipped(subject("reachable", "The peer is reachable", node), "No network was tested.")];
-  return peers.map(({ network, address, isReachable, roundTripMs, isFullSizeHeard }) => {
-    const test = subject(`reachable.${network}`, `The peer is reachable on network ${network}`, node);
-    const cure = "Check the cables, switches, VLANs and firewalls between the nodes on this network.";
-    if (!isReachable) return failed(test, `${address} does not respond.`, cure);
-    const time = roundTripMs === null ? "" : ` in ${roundTripMs.toFixed(1)} ms`;
-    if (isFullSizeHeard === false)
-      return warned(
-        test,
-        `${address} responds${time}, but not to full-size packets.`,
-        "Set the same MTU on both interfaces and on every switch between them.",
-      );
-    return passed(test, `${address} responds${time}.`);
-  });
+function reachable(peer: PeerFact): Outcome {
+  if (!peer.isReachable) return say("peer-unreachable", peer);
+  return say(peer.isFullSizeHeard === false ? "large-packets-lost" : "peer-reachable", peer);
 }
 
 /**
  * If a port is blocked in one direction, the cause is the machine that does not respond or a firewall in
  * front of it.
  */
-function heartbeatPorts(
-  { node, peers, runningPair }: NodeFacts,
+function heartbeatPort(
+  peer: PeerFact,
+  { node, runningPair }: NodeFacts,
   { policy, known }: Inspection,
-): ValidationTest[] {
-  const peer = policy.nodes.find((item) => item.node !== node)?.node ?? "the peer";
-  return peers.map(({ network, address, isPortOpen }) => {
-    const port = 5405 + (policy.networks.find(({ name }) => name === network)?.link ?? 0);
-    const test = subject(
-      `heartbeat-port.${network}`,
-      `The heartbeat port of ${peer} is open on ${network}`,
-      node,
-    );
-    if (isPortOpen === true) return passed(test, `${address} responds on UDP ${port}.`);
-    if (runningPair !== null) return notApplicable(test, `Pair ${runningPair} is running and uses the port.`);
-    const theirs = known.find((facts) => facts.node === peer)?.peers.find((item) => item.network === network);
-    if (typeof isPortOpen !== "boolean" || typeof theirs?.isPortOpen !== "boolean")
-      return skipped(test, "Both nodes must test the port at the same time, and one of them could not.");
-    return failed(
-      test,
-      `${node} gets no response from ${address} on UDP ${port}.`,
-      `Open UDP ${port} for ${node} in the firewall of ${peer}, and in any firewall between them.`,
-    );
-  });
+): Outcome {
+  const { network, address, isPortOpen } = peer;
+  const port = 5405 + (policy.networks.find(({ name }) => name === network)?.link ?? 0);
+  if (isPortOpen === true) return say("port-open", address, port);
+  if (runningPair !== null) return say("port-used-by-pair", runningPair);
+  const name = peerName(policy, node);
+  const theirs = known.find((facts) => facts.node === name)?.peers.find((item) => item.network === network);
+  const isTested = typeof isPortOpen === "boolean" && typeof theirs?.isPortOpen === "boolean";
+  return isTested ? say("port-blocked", node, { name, address }, port) : say("port-not-tested");
 }
 
-function mtuEqual(inspection: Inspection): ValidationTest {
-  const { policy } = inspection;
-  return sameOnBothNodes(subject("mtu", "Same MTU at both ends of each link"), inspection, {
-    of: (facts) =>
-      heartbeatsOf(policy, facts)
-        .map((address, index) => `link ${index}: ${interfaceWith(facts, address)?.mtu ?? "unknown"}`)
-        .join(", "),
-    cure: "Set the same MTU on both interfaces of each link.",
-  });
+function mtuEqual({ policy, known }: Inspection): Outcome {
+  const mtus = (facts: NodeFacts) =>
+    heartbeatsOf(policy, facts)
+      .map((address, index) => `link ${index}: ${interfaceWith(facts, address)?.mtu ?? "unknown"}`)
+      .join(", ");
+  return sameOnBoth(known, mtus, say("mtu-fix"));
 }
 
 /** Each group address must be on a network that both nodes are connected to. */
-function clientNetworks(facts: NodeFacts, { policy }: Inspection): ValidationTest {
-  const faults = resourcesOf(policy).flatMap(({ full, resource }): Found[] => {
-    if (resource.type !== "ipAddress") return [];
-    const isNear = (held: { address: string }) =>
-      held.address !== resource.address && inSubnet(held.address, resource);
-    if (resource.interface === null)
-      return facts.interfaces.some(({ addresses }) => addresses.some(isNear))
-        ? []
-        : [[full, `${full}: ${facts.node} has no interface in the subnet of ${resource.address}.`]];
-    const nic = facts.interfaces.find(({ name }) => name === resource.interface);
-    if (!nic) return [[full, `${full}: ${facts.node} has no interface ${resource.interface}.`]];
-    const exists = nic.addresses.some((held) => inSubnet(resource.address, held));
-    const where = networkFor(policy.networks, resource.address);
-    return exists || where !== null
-      ? []
-      : [[full, `${full}: ${resource.address} is not in any subnet of ${resource.interface}.`]];
+function clientNetworks(facts: NodeFacts, { policy }: Inspection): Outcome {
+  const faults = resourcesOf(policy).flatMap(({ full, resource }) => {
+    const why = whyUnconnected(resource, facts, policy);
+    return why === null ? [] : [{ full, why }];
   });
-  return passOrFail(subject("clients", "Group addresses match the network interfaces", facts.node), faults, {
-    fine: "Every group address has an interface and a subnet on this node.",
-    cure: "Omit interface in the fleet file so that each node selects one by subnet, or configure the interface on the node.",
-  });
+  return faults.length > 0 ? say("interfaces-mismatch", faults) : say("interfaces-match");
 }
 
-function networkFor(networks: readonly MscsNetwork[], address: string): string | null {
-  const found = networks.find(({ subnet }) => {
-    const cidr = parseCidr(subnet);
-    return cidr !== null && inSubnet(address, cidr);
-  });
-  return found?.name ?? null;
+function whyUnconnected(resource: MscsResource, facts: NodeFacts, { networks }: MscsPolicy): Message | null {
+  if (resource.type !== "ipAddress") return null;
+  const [{ address }, { node }] = [resource, facts];
+  if (resource.interface === null) {
+    const others = facts.interfaces.flatMap((nic) => nic.addresses).filter((one) => one.address !== address);
+    return others.some((one) => inSubnet(one.address, resource)) ? null : say("no-subnet", node, address);
+  }
+  const nic = facts.interfaces.find(({ name }) => name === resource.interface);
+  if (!nic) return say("no-interface", node, resource.interface);
+  if (nic.addresses.some((held) => inSubnet(address, held))) return null;
+  return networks.some((one) => isOnNetwork(address, one)) ? null : say("other-subnet", address, nic.name);
 }
 
-function groupAddressesFree({ known, policy }: Inspection): ValidationTest {
-  const test = subject("group-addresses", "The group addresses are free, or used by the pair");
+function addressesFree({ known, policy }: Inspection): Outcome {
+  if (!resourcesOf(policy).some(({ resource }) => resource.type === "ipAddress")) return say("no-address");
   const facts = known.flatMap(({ groupAddresses }) => groupAddresses);
-  if (!resourcesOf(policy).some(({ resource }) => resource.type === "ipAddress"))
-    return notApplicable(test, "No group has an address.");
-  if (facts.length === 0) return skipped(test, "Neither node could check them.");
-  const own = new Set(
-    facts.filter(({ heldBy }) => heldBy === "self").map(({ address }) => canonicalAddress(address)),
-  );
-  const faults = facts
-    .filter(({ heldBy, address }) => heldBy === "other" && !own.has(canonicalAddress(address)))
-    .map(
-      ({ address, where }): Found => [
-        address,
-        `${address} is used by another machine (${where ?? "unknown"}).`,
-      ],
-    );
-  return passOrFail(test, faults, {
-    fine: [...new Set(facts.map(({ address }) => address))].join(", "),
-    cure: "If the address is new in the fleet file, choose a free one. If the group already serves clients on it, remove it from the other machine.",
-  });
+  if (facts.length === 0) return say("addresses-not-checked");
+  const own = facts.filter(({ heldBy }) => heldBy === "self").map(({ address }) => canonicalAddress(address));
+  const taken = facts.filter((one) => one.heldBy === "other" && !own.includes(canonicalAddress(one.address)));
+  if (taken.length > 0) return say("addresses-taken", taken);
+  return passedWith([...new Set(facts.map(({ address }) => address))]);
 }
 
-function namesResolve({ node, names }: NodeFacts): ValidationTest {
-  const test = subject("names", "The pair's host names resolve", node);
+function namesResolve({ names }: NodeFacts): Outcome {
   const lost = names.filter(({ addresses }) => addresses.length === 0).map(({ name }) => name);
-  if (lost.length === 0)
-    return passed(test, names.map(({ name, addresses }) => `${name} ${addresses.join(" ")}`).join(", "));
-  return warned(
-    test,
-    [
-      lost.join(),
-      `Not resolved: ${lost.join(", ")}. Pacemaker uses addresses, but tools and people use names.`,
-    ],
-    "Add the names to DNS, or to /etc/hosts on both nodes.",
-  );
+  if (lost.length > 0) return say("names-unresolved", lost);
+  return passedWith(names.map(({ name, addresses }) => `${name} ${addresses.join(" ")}`));
 }
 
 /** On a running pair, Corosync and the groups are expected to be using their ports. */
-function portsFree({ node, ports, runningPair }: NodeFacts): ValidationTest {
-  const test = subject("ports", "The ports for Corosync and the groups are free", node);
+function portsFree({ ports, runningPair }: NodeFacts): Outcome {
+  if (runningPair !== null) return say("ports-used-by-pair", runningPair);
   const taken = ports.filter(({ heldBy }) => heldBy !== null);
-  if (runningPair !== null) return passed(test, `Pair ${runningPair} is running and uses its ports.`);
-  return passOrFail(
-    test,
-    taken.map(({ port, protocol, heldBy }) => [`${port}`, `${protocol} ${port} is in use by ${heldBy}.`]),
-    {
-      fine: ports.map(({ port, protocol }) => `${protocol} ${port}`).join(", "),
-      cure: "Find out what the program serves. If nothing needs it, or the pair is to take over its work, stop it and keep it from starting at boot.",
-    },
-  );
+  if (taken.length > 0) return say("ports-taken", taken);
+  return passedWith(ports.map(({ port, protocol }) => `${protocol} ${port}`));
 }

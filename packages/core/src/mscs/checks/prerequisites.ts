@@ -1,140 +1,171 @@
 /** Checks that each node has what it needs to start the groups and to fence its peer. */
 
+import { defineMessages, render } from "../../fleet/index.ts";
 import type { ClusterView } from "../live/view.ts";
 import { possibleOwnersOf } from "../pacemaker/compile-group.ts";
 import type { Obstacle, ServiceFact } from "../readiness/facts.ts";
 import { postgresObstacles } from "../readiness/postgres-differences.ts";
 import { postgresLosses } from "../readiness/postgres-problems.ts";
-import { uncomparedServers } from "../readiness/postgres-servers.ts";
-import type { MscsGroup, MscsPolicy } from "../types.ts";
-import { notApplicable, passed, perNode, subjectsOf } from "../validation/facts.ts";
-import type { NodeFacts } from "../validation/node-facts.ts";
-import type { ValidationTest } from "../validation/report.ts";
-import { type Gap, type NodeReadiness, type PairCheck, type PairSetup, unknown, withView } from "./check.ts";
+import { type Reports, uncomparedServers } from "../readiness/postgres-servers.ts";
+import type { MscsGroup } from "../types.ts";
+import { nodesOf, onNodes } from "../validation/facts.ts";
+import { notApplicable, passed } from "../validation/outcomes.ts";
+import { perNode, rowsOf } from "../validation/rows.ts";
+import { type FoundGap, type PairCheck, type PairSetup, unknown, withView } from "./check.ts";
 
 type NodeService = ServiceFact & { node: string };
+type DataDirectory = NonNullable<ServiceFact["data"]>;
+
+const row = rowsOf("inventory");
 
 export const prerequisiteChecks: readonly PairCheck[] = [
   {
-    find: ({ policy, reports }) => obstaclesOf(policy, reports).map(gapOf),
+    find: obstacleGaps,
     watch: missingReports,
-    test: perNode(isReported),
+    test: perNode(({ node, readiness }) => {
+      const outcome = readiness === undefined ? say("old-agent", node) : say("in-place");
+      return row("readiness", "The node can start every group and fence its peer", outcome);
+    }),
   },
   { watch: withView(missingComparisons) },
-  { loses: ({ policy, reports }) => postgresLosses(policy, reports) },
+  { loses: postgresLosses },
 ];
 
-function obstaclesOf(policy: MscsPolicy, nodes: readonly NodeReadiness[]): Obstacle[] {
-  const lacks = nodes.flatMap(({ node, readiness }) =>
-    (readiness?.lacks ?? []).map((lack) => ({ ...lack, node, isCertain: true })),
-  );
-  const names = policy.nodes.map(({ node }) => node);
-  const mayRun = ({ node, group }: Obstacle): boolean =>
-    group === null ||
-    policy.groups.some((item) => item.name === group && possibleOwnersOf(item, names).includes(node));
-  return [
-    ...lacks,
-    ...policy.groups.flatMap((group) => serviceObstacles(group, nodes)),
-    ...pathObstacles(nodes),
-    ...postgresObstacles(policy, nodes),
-    ...nodes.flatMap(sandboxObstacles),
-    ...nodes.flatMap(nftObstacles),
-    ...nodes.flatMap(softdogObstacles),
-  ].filter(mayRun);
+const whileStopped = ({ node, group }: NodeService) => `On ${node}, while ${group} is not running there:`;
+
+const ownerText = ({ user, uid, node }: NodeService, data: DataDirectory): string =>
+  `User ${user} has UID ${uid} on ${node}, but ${data.path} belongs to UID ${data.uid}`;
+
+const say = defineMessages({
+  "old-agent": (node: string) => notApplicable(`The agent on ${node} does not check this yet. Update it.`),
+  "in-place": () => passed("Programs, files and users are in place."),
+  "not-reporting": (node: string) => `${node} is not reporting its state`,
+  "check-failed": (node: string, error: string) =>
+    `${node} cannot check the prerequisites of its groups: ${error}`,
+  "not-compared": (group: string, resource: string) =>
+    `The nodes' settings for ${group}/${resource} have not been compared yet`,
+  obstacle: ({ node, group, isCertain, why }: Obstacle) => {
+    const { effect, text, ...fix } = render(why);
+    const failure = `${isCertain ? "cannot" : "may fail to"} ${group === null ? "fence its peer" : `start ${group}`}`;
+    return { cause: `${node} ${effect ?? failure}: ${text}`, found: text, ...fix };
+  },
+
+  reported: (text: string, fix: string) => ({ text, fix }),
+  "path-hidden": ({ group, resource, path }: { group: string; resource: string; path: string }) => ({
+    effect: `cannot check the settings of ${group}/${resource}`,
+    text: `The agent's sandbox hides ${path}`,
+    fix: "Compare the nodes yourself, or use a directory under /srv or /var/lib",
+  }),
+  "no-nft": (fix: string) => ({
+    effect: "refuses new connections while a group moves",
+    text: "Holding connections needs nft, which is not installed on this node",
+    fix,
+  }),
+  softdog: () => ({
+    effect: "has weaker fencing",
+    text: "Its watchdog is softdog, which runs in the kernel and may not fire if the kernel hangs",
+    fix: "Use a hardware watchdog, or one that the hypervisor emulates",
+  }),
+  "user-not-owner": (service: NodeService, data: DataDirectory) => ({
+    text: ownerText(service, data),
+    fix: `${whileStopped(service)} usermod -u ${data.uid} ${service.user}, then chown its local files`,
+  }),
+  "wrong-owner": (service: NodeService, data: DataDirectory, holder: string) => ({
+    text: ownerText(service, data),
+    fix: `On ${holder}: chown -R ${service.user}: ${data.path}`,
+  }),
+  "uids-differ": (service: NodeService, model: NodeService) => ({
+    text: `User ${service.user} has UID ${service.uid} on ${service.node} and UID ${model.uid} on ${model.node}`,
+    fix: `${whileStopped(service)} usermod -u ${model.uid} ${service.user}, then chown its local files`,
+  }),
+  "gids-differ": (service: NodeService, model: NodeService) => ({
+    text: `User ${service.user} has GID ${service.gid} on ${service.node} and GID ${model.gid} on ${model.node}`,
+    fix: `${whileStopped(service)} groupmod -g ${model.gid} $(id -gn ${service.user}), then chgrp its local files`,
+  }),
+  "versions-differ": ({ node, version }: NodeService, model: NodeService, wanted: string) => {
+    const other = model.data?.version ? `${model.data.path} was created by` : `${model.node} has`;
+    const text = `It has PostgreSQL ${version}, but ${other} version ${wanted}`;
+    return { text, fix: `Install PostgreSQL ${wanted} on ${node}` };
+  },
+  "path-missing": (resource: string, path: string, nodes: { holder: string; node: string }) => ({
+    text: `Resource ${resource} uses ${path}, which exists only on ${nodes.holder}`,
+    fix: `Copy it to ${nodes.node}`,
+  }),
+});
+
+function obstacleGaps({ policy, reports }: PairSetup): FoundGap[] {
+  const lacks = onNodes(reports, ({ readiness }) => readiness?.lacks);
+  const blocking: Obstacle[] = [
+    ...lacks.map(({ text, fix, ...lack }) => ({ ...lack, isCertain: true, why: say("reported", text, fix) })),
+    ...policy.groups.flatMap((group) => serviceObstacles(group, reports)),
+    ...pathObstacles(reports),
+  ];
+  const owners = new Map(policy.groups.map((one) => [one.name, possibleOwnersOf(one, nodesOf(policy))]));
+  return [...blocking, ...postgresObstacles(policy, reports), ...weaknesses(reports)]
+    .filter(({ node, group }) => group === null || owners.get(group)?.includes(node))
+    .map((obstacle) => gapOf(obstacle, blocking.includes(obstacle)));
 }
 
-function gapOf({ node, group, text, fix, repair, isCertain, effect, about, awaitsUpgrade }: Obstacle): Gap {
-  const failure = `${isCertain ? "cannot" : "may fail to"} ${group === null ? "fence its peer" : `start ${group}`}`;
+function gapOf(obstacle: Obstacle, isBlocking: boolean): FoundGap {
+  const { node, group, isCertain, about, awaitsUpgrade } = obstacle;
   return {
     level: isCertain ? "fault" : "warning",
     key: `obstacle ${node} ${group ?? ""}`,
-    cause: `${node} ${effect ?? failure}: ${text}`,
-    found: text,
-    ...(repair && { repair }),
-    fix,
+    text: say("obstacle", obstacle),
     node,
     group: group ?? undefined,
     about: `${group} ${about ?? "missing"}`,
     ...(awaitsUpgrade && { awaitsUpgrade }),
-    ...(isCertain && effect === undefined && { prevents: group === null ? "fencing" : "start" }),
+    ...(isCertain && isBlocking && { prevents: group === null ? "fencing" : "start" }),
   };
 }
 
-function isReported({ node, readiness }: NodeFacts): ValidationTest {
-  const test = subjectsOf("inventory")(
-    "readiness",
-    "The node can start every group and fence its peer",
-    node,
-  );
-  return readiness === undefined
-    ? notApplicable(test, `The agent on ${node} does not check this yet. Update it.`)
-    : passed(test, "Programs, files and users are in place.");
-}
-
 /** Only the node itself knows whether it can reach the witness and start the groups. */
-function missingReports({ policy, reports }: PairSetup): Gap[] {
-  return policy.nodes.flatMap(({ node }) => {
+function missingReports({ policy, reports }: PairSetup): FoundGap[] {
+  return onNodes(policy.nodes, ({ node }) => {
     const report = reports.find((each) => each.node === node);
-    if (!report) return [{ ...unknown(`report ${node}`, `${node} is not reporting its state`), node }];
-    const cause = `${node} cannot check the prerequisites of its groups: ${report.error}`;
-    return report.error === undefined ? [] : [{ ...unknown(`readiness ${node}`, cause), node }];
+    if (!report) return unknown(`report ${node}`, say("not-reporting", node));
+    const { error } = report;
+    return error === undefined ? [] : unknown(`readiness ${node}`, say("check-failed", node, error));
   });
 }
 
-function missingComparisons(view: ClusterView, { policy, reports }: PairSetup): Gap[] {
+function missingComparisons(view: ClusterView, { policy, reports }: PairSetup): FoundGap[] {
   return uncomparedServers(policy, reports).flatMap(({ group: { name: group }, resource: { name } }) => {
     const seen = view.groups
       .find((item) => item.name === group)
       ?.resources.find((item) => item.name === name);
     if (!seen || (seen.instances ?? [seen]).some(({ state }) => state !== "online")) return [];
-    const cause = `The nodes' settings for ${group}/${name} have not been compared yet`;
-    return [{ ...unknown(`comparison ${group}/${name}`, cause), group }];
+    return [{ ...unknown(`comparison ${group}/${name}`, say("not-compared", group, name)), group }];
   });
 }
 
-function sandboxObstacles({ node, readiness }: NodeReadiness): Obstacle[] {
-  return (readiness?.hiddenPostgres ?? []).map(({ group, resource, path }) => ({
-    node,
-    group,
-    isCertain: false,
-    effect: `cannot check the settings of ${group}/${resource}`,
-    text: `The agent's sandbox hides ${path}`,
-    fix: "Compare the nodes yourself, or use a directory under /srv or /var/lib",
-  }));
+/** These keep no node from starting a group or fencing its peer. */
+function weaknesses(reports: Reports): Obstacle[] {
+  const hidden = onNodes(reports, ({ readiness }) => readiness?.hiddenPostgres);
+  const nodes = onNodes(reports, ({ readiness }) => readiness);
+  return [
+    ...hidden.map((item) => ({ node: item.node, group: item.group, why: say("path-hidden", item) })),
+    ...nodes.flatMap(({ node, nftFix }) =>
+      nftFix === undefined ? [] : { node, about: "nft", why: say("no-nft", nftFix) },
+    ),
+    ...nodes.flatMap(({ node, hasSoftdog }) =>
+      hasSoftdog ? { node, about: "softdog", why: say("softdog") } : [],
+    ),
+  ].map((found) => ({ group: null, isCertain: false, ...found }));
 }
 
-function nftObstacles({ node, readiness }: NodeReadiness): Obstacle[] {
-  if (readiness?.nftFix === undefined) return [];
-  const effect = "refuses new connections while a group moves";
-  const text = "Holding connections needs nft, which is not installed on this node";
-  return [{ node, group: null, isCertain: false, effect, text, fix: readiness.nftFix, about: "nft" }];
-}
-
-function softdogObstacles({ node, readiness }: NodeReadiness): Obstacle[] {
-  if (!readiness?.hasSoftdog) return [];
-  const effect = "has weaker fencing";
-  const text = "Its watchdog is softdog, which runs in the kernel and may not fire if the kernel hangs";
-  const fix = "Use a hardware watchdog, or one that the hypervisor emulates";
-  return [{ node, group: null, isCertain: false, effect, text, fix, about: "softdog" }];
-}
-
-function serviceObstacles(group: MscsGroup, nodes: readonly NodeReadiness[]): Obstacle[] {
+function serviceObstacles(group: MscsGroup, reports: Reports): Obstacle[] {
+  const all = onNodes(reports, ({ readiness }) => readiness?.services);
   return group.resources.flatMap(({ name, type }) => {
-    const services = nodes.flatMap(({ node, readiness }) =>
-      (readiness?.services ?? [])
-        .filter((service) => service.group === group.name && service.resource === name)
-        .map((service) => ({ ...service, node })),
-    );
+    const services = all.filter((service) => service.group === group.name && service.resource === name);
     // Use the node that has the data as the reference. Before the first start, use the preferred owner.
     const model =
       services.find(({ data }) => data !== null) ??
       services.find(({ node }) => node === group.preferredOwners[0]) ??
       services[0];
     if (model === undefined) return [];
-    return services.flatMap((service) => [
-      ...userObstacles(service, model, type),
-      ...versionObstacles(service, model),
-    ]);
+    return services.flatMap((one) => [...userObstacles(one, model, type), ...versionObstacles(one, model)]);
   });
 }
 
@@ -143,64 +174,31 @@ function userObstacles(service: NodeService, model: NodeService, type: string): 
   const { node, group, user, uid, gid } = service;
   const { data } = model;
   const about = [user, uid, gid, model.uid, model.gid].join();
-  const say = (isCertain: boolean, text: string, command: string): Obstacle[] => [
-    {
-      node,
-      group,
-      isCertain,
-      text,
-      fix: `On ${node}, while ${group} is not running there: ${command}`,
-      about,
-    },
-  ];
+  const found = (isCertain: boolean, why: Obstacle["why"]) => [{ node, group, isCertain, why, about }];
   // PostgreSQL must own its data directory. Other programs may work with group permissions alone.
-  if (data !== null && data.uid !== uid && (type === "postgresql" || data.uid === model.uid)) {
-    const text = `User ${user} has UID ${uid} on ${node}, but ${data.path} belongs to UID ${data.uid}`;
-    return data.uid === model.uid
-      ? say(true, text, `usermod -u ${data.uid} ${user}, then chown its local files`)
-      : [
-          {
-            node,
-            group,
-            isCertain: true,
-            text,
-            fix: `On ${model.node}: chown -R ${user}: ${data.path}`,
-            about,
-          },
-        ];
+  if (data !== null && data.uid !== uid) {
+    if (data.uid === model.uid) return found(true, say("user-not-owner", service, data));
+    if (type === "postgresql") return found(true, say("wrong-owner", service, data, model.node));
   }
   if (data?.uid !== uid && uid !== model.uid)
-    return say(
-      type === "postgresql" || type === "messageQueue",
-      `User ${user} has UID ${uid} on ${node} and UID ${model.uid} on ${model.node}`,
-      `usermod -u ${model.uid} ${user}, then chown its local files`,
-    );
-  if (gid === model.gid) return [];
-  return say(
-    false,
-    `User ${user} has GID ${gid} on ${node} and GID ${model.gid} on ${model.node}`,
-    `groupmod -g ${model.gid} $(id -gn ${user}), then chgrp its local files`,
-  );
+    return found(type === "postgresql" || type === "messageQueue", say("uids-differ", service, model));
+  return gid === model.gid ? [] : found(false, say("gids-differ", service, model));
 }
 
-function versionObstacles({ node, group, version }: NodeService, model: NodeService): Obstacle[] {
+function versionObstacles(service: NodeService, model: NodeService): Obstacle[] {
+  const { node, group, version } = service;
   const wanted = model.data?.version ?? model.version;
   if (version === null || wanted === null || version === wanted) return [];
-  const other = model.data?.version ? `${model.data.path} was created by` : `${model.node} has`;
-  const text = `It has PostgreSQL ${version}, but ${other} version ${wanted}`;
-  return [
-    { node, group, isCertain: true, text, fix: `Install PostgreSQL ${wanted} on ${node}`, about: version },
-  ];
+  const why = say("versions-differ", service, model, wanted);
+  return [{ node, group, isCertain: true, why, about: version }];
 }
 
-function pathObstacles(nodes: readonly NodeReadiness[]): Obstacle[] {
-  const all = nodes.flatMap(({ node, readiness }) =>
-    (readiness?.mentions ?? []).map((mention) => ({ ...mention, node })),
-  );
+function pathObstacles(reports: Reports): Obstacle[] {
+  const all = onNodes(reports, ({ readiness }) => readiness?.mentions);
   return all.flatMap(({ node, group, resource, path, isPresent }) => {
-    const holder = all.find((other) => other.path === path && other.isPresent);
+    const holder = all.find((other) => other.path === path && other.isPresent)?.node;
     if (isPresent || holder === undefined) return [];
-    const text = `Resource ${resource} uses ${path}, which exists only on ${holder.node}`;
-    return [{ node, group, isCertain: false, text, fix: `Copy it to ${node}`, about: path }];
+    const why = say("path-missing", resource, path, { holder, node });
+    return [{ node, group, isCertain: false, why, about: path }];
   });
 }

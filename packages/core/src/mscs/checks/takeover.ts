@@ -1,6 +1,7 @@
 /** Why a node could not serve a group now: the state of its instances, and of its path to the gateways. */
 
-import { asFix, type Fix, fixWith, type Repair } from "../../fixes/fix.ts";
+import { fixWith, type Repair, type WrittenFix } from "../../fixes/fix.ts";
+import { defineMessages, type Message, render } from "../../fleet/index.ts";
 import { causeAndFix } from "../../released/messages.ts";
 import { instanceOn, isLagging, lagText, riskOf } from "../live/instances.ts";
 import { replicaFix } from "../live/replica-fix.ts";
@@ -16,6 +17,10 @@ export interface TakeoverObstacle {
   outlook: "passing" | "unclear" | "stuck";
 }
 
+export interface FoundObstacle extends Pick<TakeoverObstacle, "outlook"> {
+  text: Message<Omit<TakeoverObstacle, "outlook">>;
+}
+
 export interface Takeover {
   kind: "failover" | "move" | "drain";
   pair: string;
@@ -25,14 +30,77 @@ export interface Takeover {
   node: string;
 }
 
-/** The worst obstacle among the group's resources. Those that are offline or on trial don't count. */
+/** A resource's instance on one node. */
+interface Copy {
+  target: { cluster: string; group: string };
+  resource: ResourceView;
+  instance: InstanceView;
+}
+
+const copyName = ({ resource: { name, runs }, instance: { node } }: Copy): string =>
+  runs === "both" ? `${name} on ${node}` : `the replica of ${name} on ${node}`;
+
+const logFix = ({ resource, instance }: Copy): string =>
+  `If this lasts, check the log of ${resource.name} on ${instance.node}`;
+
+const waitFix = { fix: "Wait for it to finish" };
+
+/** A request of the resource agent replaces the usual fix. */
+function copyText(copy: Copy, predicate: string, usual: WrittenFix = { fix: logFix(copy) }) {
+  const { needs } = copy.instance;
+  const source = { ...copy.target, from: [copy.instance] };
+  const { fix, repair } = needs === undefined ? usual : replicaFix(needs, source, copy.resource);
+  return { cause: `${copyName(copy)} ${predicate}`, fix: fix.replace(/\.$/, ""), ...(repair && { repair }) };
+}
+
+const say = defineMessages({
+  failed: (copy: Copy) => {
+    const { name, lastFailure } = copy.resource;
+    const fix = fixWith`Fix the cause, then ${{ kind: "resource", verb: "clear", ...copy.target, resource: name }}.`;
+    return copyText(copy, lastFailure === null ? "has failed" : `has failed (${lastFailure})`, fix);
+  },
+  copying: (copy: Copy) => copyText(copy, "is being copied from the primary", waitFix),
+  pending: (copy: Copy) => copyText(copy, "is starting or stopping", waitFix),
+  offline: (copy: Copy) => copyText(copy, "is not running"),
+  unreachable: (copy: Copy) => copyText(copy, "is unreachable"),
+  "at-risk": (copy: Copy, risk: string) => {
+    const { cause, fix } = causeAndFix(risk);
+    return { cause: `${copyName(copy)} is not ready. ${cause}`, fix: fix ?? logFix(copy) };
+  },
+  "cannot-catch-up": (copy: Copy) => copyText(copy, "cannot catch up"),
+  disconnected: (copy: Copy) => copyText(copy, "is not connected to the primary"),
+  behind: (copy: Copy) => {
+    const lag = lagText(copy.instance);
+    const predicate = lag === null ? "is catching up" : `is ${lag} behind`;
+    return copyText(copy, predicate, { fix: "Wait until it has caught up" });
+  },
+  "maybe-outdated": (copy: Copy) => copyText(copy, "is not known to be up to date"),
+  "gateways-down": () => ({
+    cause: "neither node reaches a gateway of the group",
+    fix: "Check that the gateways are up and respond to ping",
+  }),
+  "no-gateway": (node: string) => ({
+    cause: `${node} reaches no gateway of the group`,
+    fix: `Check the network of ${node}`,
+  }),
+});
+
+export function renderObstacle(found: FoundObstacle | null): TakeoverObstacle | null {
+  return found && { ...render(found.text), outlook: found.outlook };
+}
+
 export function instanceObstacle(pair: string, group: GroupView, node: string): TakeoverObstacle | null {
-  const found = group.resources.flatMap((resource) => {
+  return renderObstacle(worstInstance(pair, group, node));
+}
+
+/** The worst obstacle among the group's resources. Those that are offline or on trial don't count. */
+export function worstInstance(pair: string, group: GroupView, node: string): FoundObstacle | null {
+  const found = group.resources.flatMap((resource): FoundObstacle[] => {
     const instance = instanceOn(resource, node);
     if (instance === undefined || resource.isOrderedOffline || resource.trial !== undefined) return [];
-    return isReady(resource, instance)
-      ? []
-      : [obstacleOf({ cluster: pair, group: group.name }, resource, instance)];
+    if (isReady(resource, instance)) return [];
+    const [outlook, text] = whyUnready({ target: { cluster: pair, group: group.name }, resource, instance });
+    return [{ outlook: instance.needs === undefined ? outlook : "stuck", text }];
   });
   return found.find(({ outlook }) => outlook === "stuck") ?? found[0] ?? null;
 }
@@ -45,78 +113,31 @@ function isReady({ runs }: ResourceView, instance: InstanceView): boolean {
   return instance.canBePromoted === true && (instance.replication === "synchronous" || !isLagging(instance));
 }
 
-function obstacleOf(
-  target: { cluster: string; group: string },
-  resource: ResourceView,
-  instance: InstanceView,
-): TakeoverObstacle {
-  const { name, runs, lastFailure } = resource;
-  const { node, state, needs, replication } = instance;
-  const subject = runs === "both" ? `${name} on ${node}` : `the replica of ${name} on ${node}`;
-  const inspect = `If this lasts, check the log of ${name} on ${node}`;
-  const obstacle = (
-    predicate: string,
-    outlook: TakeoverObstacle["outlook"],
-    usual: Fix | string = inspect,
-  ): TakeoverObstacle => {
-    const { fix, repair } = asFix(
-      needs === undefined ? usual : replicaFix(needs, { ...target, from: [instance] }, resource),
-    );
-    return {
-      cause: `${subject} ${predicate}`,
-      fix: (fix ?? inspect).replace(/\.$/, ""),
-      ...(repair && { repair }),
-      outlook: needs === undefined ? outlook : "stuck",
-    };
-  };
-  if (state === "failed")
-    return obstacle(
-      lastFailure === null ? "has failed" : `has failed (${lastFailure})`,
-      // Pacemaker is still recovering an instance that has a role.
-      instance.role === undefined ? "stuck" : "unclear",
-      fixWith`Fix the cause, then ${{ kind: "resource", verb: "clear", ...target, resource: name }}.`,
-    );
-  const wait = "Wait for it to finish";
-  if (replication === "copying") return obstacle("is being copied from the primary", "passing", wait);
-  if (state === "pending") return obstacle("is starting or stopping", "passing", wait);
-  if (state !== "online")
-    return obstacle(state === "offline" ? "is not running" : "is unreachable", "unclear");
-  const risk = riskOf(instance);
-  if (risk !== undefined) {
-    const { cause, fix } = causeAndFix(risk);
-    return { cause: `${subject} is not ready. ${cause}`, fix: fix ?? inspect, outlook: "stuck" };
-  }
-  if (needs !== undefined && replication === "catching-up") return obstacle("cannot catch up", "stuck");
-  if (replication === "disconnected") return obstacle("is not connected to the primary", "unclear");
-  const lag = lagText(instance);
-  if (replication === "catching-up" || instance.canBePromoted)
-    return obstacle(
-      lag === null ? "is catching up" : `is ${lag} behind`,
-      "passing",
-      "Wait until it has caught up",
-    );
-  return obstacle("is not known to be up to date", "unclear");
+function whyUnready(copy: Copy): [FoundObstacle["outlook"], FoundObstacle["text"]] {
+  const { state, role, needs, replication, canBePromoted } = copy.instance;
+  // Pacemaker is still recovering an instance that has a role.
+  if (state === "failed") return [role === undefined ? "stuck" : "unclear", say("failed", copy)];
+  if (replication === "copying") return ["passing", say("copying", copy)];
+  if (state === "pending") return ["passing", say("pending", copy)];
+  if (state !== "online") return ["unclear", say(state === "offline" ? "offline" : "unreachable", copy)];
+  const risk = riskOf(copy.instance);
+  if (risk !== undefined) return ["stuck", say("at-risk", copy, risk)];
+  if (needs !== undefined && replication === "catching-up") return ["stuck", say("cannot-catch-up", copy)];
+  if (replication === "disconnected") return ["unclear", say("disconnected", copy)];
+  if (replication === "catching-up" || canBePromoted) return ["passing", say("behind", copy)];
+  return ["unclear", say("maybe-outdated", copy)];
 }
 
 export function reachesGateway({ gateways }: GroupView, node: string | null): boolean | null {
   return gateways?.find((item) => item.node === node)?.isReachable ?? null;
 }
 
-export function gatewayObstacle({ kind, group, node }: Takeover): TakeoverObstacle | null {
+export function gatewayObstacle({ kind, group, node }: Takeover): FoundObstacle | null {
   // A command is refused only if the group would return at once.
   if (kind === "drain" || (kind === "move" && !reachesGateway(group, group.owner))) return null;
   if (reachesGateway(group, node) !== false) return null;
-  return reachesGateway(group, group.owner) === false
-    ? {
-        cause: "neither node reaches a gateway of the group",
-        fix: "Check that the gateways are up and respond to ping",
-        outlook: "stuck",
-      }
-    : {
-        cause: `${node} reaches no gateway of the group`,
-        fix: `Check the network of ${node}`,
-        outlook: "stuck",
-      };
+  const isOnBoth = reachesGateway(group, group.owner) === false;
+  return { outlook: "stuck", text: isOnBoth ? say("gateways-down") : say("no-gateway", node) };
 }
 
 /** A replicated resource whose replicas are running, although none can be promoted. */

@@ -1,6 +1,6 @@
 /** Determines whether a pair would survive the loss of either node. It is protected only if there is current evidence for every check. */
-import { pairChecks, takeoverObstacle } from "../checks/catalog.ts";
-import { type Gap, gapText, type LivePair } from "../checks/check.ts";
+import { findObstacle, pairChecks } from "../checks/catalog.ts";
+import { type FoundGap, type Gap, gapText, type LivePair, renderGap } from "../checks/check.ts";
 import type { MscsPolicy } from "../types.ts";
 
 export interface Protection {
@@ -39,21 +39,21 @@ export function protectionGaps(policy: MscsPolicy, evidence: ProtectionEvidence)
   const pair: LivePair = {
     ...evidence,
     policy,
-    obstacleOf: (group, node) => takeoverObstacle(policy.cluster, group, node),
+    obstacleOf: (group, node) => findObstacle({ kind: "failover", pair: policy.cluster, group, node }),
   };
   const all = pairChecks
     .flatMap(({ find, watch }) => [...(find?.(pair) ?? []), ...(watch?.(pair) ?? [])])
     .filter((gap) => mattersNow(gap, pair));
   // Failed tests hide no unknowns, because a drill disregards them and must see the rest.
-  const at = (wanted: Gap["level"]): Gap[] =>
+  const at = (wanted: Gap["level"]) =>
     all.filter(({ level, isFailedTest }) => level === wanted && !isFailedTest);
   // The same holds for maintenance, and an unfinished upgrade.
   const faults = [...at("fault"), ...(at("fault").every((gap) => gap.awaitsUpgrade) ? at("unknown") : [])];
-  return [...all.filter(({ isFailedTest }) => isFailedTest), ...faults, ...at("warning")];
+  return [...all.filter(({ isFailedTest }) => isFailedTest), ...faults, ...at("warning")].map(renderGap);
 }
 
 /** Readiness for a takeover matters only while there is a standby, and the group is meant to run. */
-function mattersNow({ node, group }: Gap, { policy, view }: LivePair): boolean {
+function mattersNow({ node, group }: FoundGap, { policy, view }: LivePair): boolean {
   if (node === undefined && group === undefined) return true;
   return (
     view?.engineBlind === null &&

@@ -4,6 +4,7 @@
  */
 import * as z from "zod";
 import type { Repair } from "../../fixes/fix.ts";
+import type { Message } from "../../fleet/index.ts";
 import { count, longValue, name, rows, sentence } from "../../fleet/schema-parts.ts";
 
 /** A missing prerequisite on this node. `text` and `fix` are sentences without the final period. */
@@ -15,16 +16,15 @@ const missingPrerequisite = z.object({
 });
 export type MissingPrerequisite = z.infer<typeof missingPrerequisite>;
 
-export interface Obstacle extends MissingPrerequisite {
+export interface Obstacle extends Pick<MissingPrerequisite, "group"> {
   node: string;
   /** False if the nodes differ but the start may still succeed. */
   isCertain: boolean;
-  /** The consequence, if it is not a failure to start or fence. */
-  effect?: string;
-  /** See `Gap`. */
+  /** `effect` is the consequence, if it is not a failure to start or fence. */
+  why: Message<{ effect?: string; text: string; fix: string; repair?: Repair | undefined }>;
+  /** See `FoundGap`. */
   about?: string;
   awaitsUpgrade?: string;
-  repair?: Repair | undefined;
 }
 
 /** A resource that runs as its own user on a shared disk. */

@@ -1,119 +1,153 @@
 /** Finds what would break a PostgreSQL server's clients after a takeover, although the standby has all the data. */
 import { fixWith } from "../../fixes/fix.ts";
+import { defineMessages, render } from "../../fleet/index.ts";
 import type { MscsPolicy } from "../types.ts";
+import { onNodes } from "../validation/facts.ts";
 import type { Obstacle } from "./facts.ts";
-import {
-  isRaisedOnReplica,
-  type NodeServer,
-  type Reports,
-  type Servers,
-  serversOf,
-  settingOf,
-} from "./postgres-servers.ts";
-import { postgresSettings, withheldValue } from "./postgres-settings.ts";
+import { labelOf, type NodeServer, type Reports, type Servers, serversOf } from "./postgres-servers.ts";
+import { isRaisedOnReplica, postgresSettings, settingOf, withheldValue } from "./postgres-settings.ts";
 
 /** Certain unless it says otherwise. */
-type Difference = Pick<Obstacle, "node" | "text" | "fix"> &
-  Partial<Pick<Obstacle, "isCertain" | "effect" | "awaitsUpgrade" | "repair">>;
+type Difference = Pick<Obstacle, "node" | "why"> & Partial<Pick<Obstacle, "isCertain" | "awaitsUpgrade">>;
+type Requirement = NodeServer["requirements"][number] & { node: string };
+type RuleKind = keyof NodeServer["rules"];
 type Both = Servers & { primary: NodeServer; standby: NodeServer };
 
-const comparisons = [versions, settings, customSettings, accessRules, certificates, requirements];
+const comparisons = [versions, settings, customSettings, accessRules, serverCa, clientCas, requirements];
 /** Modules that only log, measure or warm the cache. */
 const harmlessModule = /^(auto_explain|pg_prewarm|pg_stat_\w+|pg_qualstats|pg_wait_sampling|plpgsql)$/;
 
-export function postgresObstacles(policy: MscsPolicy, reports: Reports): Obstacle[] {
-  return serversOf(policy, reports).flatMap((servers) => {
-    const { group, resource, all, primary, standby } = servers;
-    return [
-      ...all.flatMap((server) => [...ownFaults(server), ...durability(server, servers)]),
-      ...(primary && standby
-        ? comparisons.flatMap((compare) => compare({ ...servers, primary, standby }))
-        : []),
-    ].map(({ isCertain = true, ...difference }) => ({
-      group: group.name,
-      isCertain,
-      effect: `${isCertain ? "cannot" : "may not"} serve all clients of ${group.name}/${resource.name}`,
-      ...difference,
-    }));
-  });
-}
-
-function ownFaults({ node, group, resource, faults, unchecked }: NodeServer): Difference[] {
-  return [
-    ...faults.map((fault) => ({
-      ...fault,
-      node,
-      effect: `has a faulty configuration for ${group}/${resource}`,
-    })),
-    ...unchecked.slice(0, 3).map((database) => ({
-      node,
-      isCertain: false,
-      effect: `cannot check the extensions and collations of ${group}/${resource}`,
-      text: `The query in database ${database} fails`,
-      fix: "Let the user postgres connect to it through the local socket",
-    })),
-  ];
-}
-
-function durability(server: NodeServer, { resource, primary }: Servers): Difference[] {
-  const { node, group } = server;
-  const isSynchronous = resource.type === "replicatedPostgresql" && resource.synchronous;
-  return ["fsync", ...(isSynchronous ? ["synchronous_commit"] : [])]
-    .filter((name) => server === primary || !primary?.sharedSettings.includes(name))
-    .filter((name) => ["off", "local"].includes(settingOf(server, name)))
-    .map((name) => ({
-      node,
-      effect: `can lose commits of ${group}/${resource.name}`,
-      text: `${name} is ${settingOf(server, name)}`,
-      fix: `Set ${name} = on, and reload PostgreSQL`,
-    }));
-}
-
-/** The major version on a shared disk is compared with its data, in `obstacles.ts`. */
-function versions({ primary, standby }: Both): Difference[] {
-  return Object.entries(primary.versions).flatMap(([name, wanted]): Difference[] => {
-    const {
-      node,
-      versions: { [name]: found = wanted },
-    } = standby;
-    if (found === wanted) return [];
-    const text = `It has ${name} ${found}, but ${primary.node} has ${wanted}`;
-    if (name === "PostgreSQL") return [{ node, text, fix: "Install the same version on both nodes" }];
-    const older = found.localeCompare(wanted, "en", { numeric: true }) < 0 ? node : primary.node;
-    const then = older === node ? "" : ` ${reindexText(node)}`;
-    const { fix, repair } =
-      fixWith`To upgrade ${older} too, ${{ kind: "show", what: "maintenance", name: older }}.${then}`;
-    return [
-      {
-        node,
-        text: `${text}. With another collation version, indexes on text can return wrong results`,
-        fix: (fix ?? "").replace(/\.$/, ""),
-        repair,
-        awaitsUpgrade: older,
-      },
-    ];
-  });
-}
+const requirementFixes = {
+  library: "Install the extension's package there",
+  locale: "Generate or install it there",
+  tablespace: "Mount its disk there, or create the directory for the user postgres",
+};
 
 export function reindexText(node: string): string {
   return `As soon as the database runs on ${node}, rebuild its indexes on text there, for example with reindexdb --all --concurrently.`;
 }
 
+const versionText = (name: string, { primary, standby }: Both): string =>
+  `It has ${name} ${standby.versions[name]}, but ${primary.node} has ${primary.versions[name]}`;
+
+function settingText(server: NodeServer, name: string): string {
+  const value = settingOf(server, name);
+  if (value === withheldValue) return `set on ${server.node}`;
+  return `${value === "" ? "empty" : `'${value}'`} on ${server.node}`;
+}
+
+const say = defineMessages({
+  "breaks-clients": ({ group, resource }: Servers, isCertain: boolean, why: Obstacle["why"]) => ({
+    effect: `${isCertain ? "cannot" : "may not"} serve all clients of ${group.name}/${resource.name}`,
+    ...render(why),
+  }),
+  "faulty-configuration": (server: NodeServer, fault: NodeServer["faults"][number]) => ({
+    effect: `has a faulty configuration for ${labelOf(server)}`,
+    ...fault,
+  }),
+  "query-fails": (server: NodeServer, database: string) => ({
+    effect: `cannot check the extensions and collations of ${labelOf(server)}`,
+    text: `The query in database ${database} fails`,
+    fix: "Let the user postgres connect to it through the local socket",
+  }),
+  "not-durable": (server: NodeServer, name: string) => ({
+    effect: `can lose commits of ${labelOf(server)}`,
+    text: `${name} is ${settingOf(server, name)}`,
+    fix: `Set ${name} = on, and reload PostgreSQL`,
+  }),
+  "version-differs": (name: string, both: Both) => ({
+    text: versionText(name, both),
+    fix: "Install the same version on both nodes",
+  }),
+  "collation-differs": (name: string, both: Both, older: string) => {
+    const then = older === both.standby.node ? "" : ` ${reindexText(both.standby.node)}`;
+    const { fix, repair } =
+      fixWith`To upgrade ${older} too, ${{ kind: "show", what: "maintenance", name: older }}.${then}`;
+    const text = `${versionText(name, both)}. With another collation version, indexes on text can return wrong results`;
+    return { text, fix: fix.replace(/\.$/, ""), repair };
+  },
+  "setting-differs": (name: string, { primary, standby, isReplicated }: Both) => ({
+    text: `${name} is ${settingText(standby, name)}, but ${settingText(primary, name)}`,
+    fix: `Set the same value on both nodes${isReplicated ? ", and apply it. ALTER SYSTEM changes only one node" : ""}`,
+  }),
+  "setting-missing": (name: string, primary: string) => ({
+    text: `${name} is set only on ${primary}`,
+    fix: "Set it on both nodes",
+  }),
+  "rules-differ": (primary: NodeServer, kind: RuleKind, extra?: { node: string; at: string }) => {
+    const detail = extra ? `only ${extra.node} has the rule at ${extra.at}` : "their order is not the same";
+    return {
+      effect: `does not admit the same clients to ${labelOf(primary)} as ${primary.node}`,
+      text: `The rules in ${kind === "ident" ? "pg_ident" : "pg_hba"}.conf differ (${detail})`,
+      fix: "Make them the same on both nodes, and reload PostgreSQL",
+    };
+  },
+  "other-ca": ({ primary, standby }: Both) => ({
+    text: `Its TLS certificate is from another CA (${standby.certificate?.issuer}) than that of ${primary.node} (${primary.certificate?.issuer})`,
+    fix: "Use certificates from the same CA on both nodes",
+  }),
+  "client-ca-missing": (primary: string) => ({
+    text: `Its ssl_ca_file lacks a CA that ${primary} accepts client certificates from`,
+    fix: "Use the same file on both nodes",
+  }),
+  missing: ({ node, kind, name }: Requirement, isData: boolean) => ({
+    text: `The ${kind} ${name} is missing on ${node}`,
+    fix: isData ? "Keep tablespaces on the group's disks" : requirementFixes[kind],
+  }),
+});
+
+export function postgresObstacles(policy: MscsPolicy, reports: Reports): Obstacle[] {
+  return serversOf(policy, reports).flatMap((servers) => {
+    const { group, all, primary, standby } = servers;
+    const both = primary && standby && { ...servers, primary, standby };
+    return [
+      ...all.flatMap((server) => [...ownFaults(server), ...durability(server, servers)]),
+      ...(both ? comparisons.flatMap((compare) => compare(both)) : []),
+    ].map(({ isCertain = true, why, ...difference }) => ({
+      ...difference,
+      group: group.name,
+      isCertain,
+      why: say("breaks-clients", servers, isCertain, why),
+    }));
+  });
+}
+
+function ownFaults(server: NodeServer): Difference[] {
+  const { node, faults } = server;
+  const unchecked = server.unchecked.slice(0, 3);
+  return [
+    ...faults.map((fault) => ({ node, why: say("faulty-configuration", server, fault) })),
+    ...unchecked.map((database) => ({ node, isCertain: false, why: say("query-fails", server, database) })),
+  ];
+}
+
+function durability(server: NodeServer, { resource, primary }: Servers): Difference[] {
+  const isSynchronous = resource.type === "replicatedPostgresql" && resource.synchronous;
+  return ["fsync", ...(isSynchronous ? ["synchronous_commit"] : [])]
+    .filter((name) => server === primary || !primary?.sharedSettings.includes(name))
+    .filter((name) => ["off", "local"].includes(settingOf(server, name)))
+    .map((name) => ({ node: server.node, why: say("not-durable", server, name) }));
+}
+
+/** The major version on a shared disk is compared with its data, in `checks/prerequisites.ts`. */
+function versions(both: Both): Difference[] {
+  const { primary, standby } = both;
+  const { node } = standby;
+  return Object.entries(primary.versions).flatMap(([name, wanted]): Difference[] => {
+    const found = standby.versions[name] ?? wanted;
+    if (found === wanted) return [];
+    if (name === "PostgreSQL") return [{ node, why: say("version-differs", name, both) }];
+    const older = found.localeCompare(wanted, "en", { numeric: true }) < 0 ? node : primary.node;
+    return [{ node, why: say("collation-differs", name, both, older), awaitsUpgrade: older }];
+  });
+}
+
 function settings(both: Both): Difference[] {
   const { primary, standby, isReplicated } = both;
-  const shown = (server: NodeServer, name: string): string => {
-    const value = settingOf(server, name);
-    if (value === withheldValue) return `set on ${server.node}`;
-    return `${value === "" ? "empty" : `'${value}'`} on ${server.node}`;
-  };
   return [...postgresSettings.keys()]
     .filter((name) => !primary.sharedSettings.includes(name) && !(isReplicated && isRaisedOnReplica(name)))
     .filter((name) => breaksClients(name, both))
-    .map((name) => ({
-      node: standby.node,
-      text: `${name} is ${shown(standby, name)}, but ${shown(primary, name)}`,
-      fix: `Set the same value on both nodes${isReplicated ? ", and apply it. ALTER SYSTEM changes only one node" : ""}`,
-    }));
+    .map((name) => ({ node: standby.node, why: say("setting-differs", name, both) }));
 }
 
 function breaksClients(name: string, { primary, standby, group }: Both): boolean {
@@ -154,112 +188,55 @@ function mayListen(list: string, address: string): boolean {
 
 /** A module has defaults for its settings, but an application that reads a missing one gets an error. */
 function customSettings({ primary, standby }: Both): Difference[] {
+  const libraries = primary.requirements.filter(({ kind }) => kind === "library");
   return Object.keys(primary.settings).flatMap((name) => {
     const [prefix = "", rest] = name.split(".");
-    if (
-      rest === undefined ||
-      harmlessModule.test(prefix) ||
-      Object.hasOwn(standby.settings, name) ||
-      primary.sharedSettings.includes(name)
-    )
-      return [];
-    const isModule = primary.requirements.some(
-      (item) => item.kind === "library" && item.name.includes(prefix),
-    );
-    return [
-      {
-        node: standby.node,
-        isCertain: !isModule,
-        text: `${name} is set only on ${primary.node}`,
-        fix: "Set it on both nodes",
-      },
-    ];
+    if (rest === undefined || harmlessModule.test(prefix)) return [];
+    if (Object.hasOwn(standby.settings, name) || primary.sharedSettings.includes(name)) return [];
+    const isModule = libraries.some((library) => library.name.includes(prefix));
+    return [{ node: standby.node, isCertain: !isModule, why: say("setting-missing", name, primary.node) }];
   });
 }
 
 function accessRules({ primary, standby }: Both): Difference[] {
   return (["hba", "replication", "ident"] as const).flatMap((kind) => {
-    const [ours, theirs] = [primary.rules[kind], standby.rules[kind]];
-    if (
-      !ours ||
-      !theirs ||
-      ours.map(({ digest }) => digest).join() === theirs.map(({ digest }) => digest).join()
-    )
-      return [];
-    const onlyIn = (rules: typeof ours, others: typeof ours, node: string) =>
-      rules
-        .filter(({ digest }) => !others.some((other) => other.digest === digest))
-        .map(({ at }) => `only ${node} has the rule at ${at}`);
-    const [detail = "their order is not the same"] = [
-      ...onlyIn(ours, theirs, primary.node),
-      ...onlyIn(theirs, ours, standby.node),
-    ];
-    return [
-      {
-        node: standby.node,
-        effect: `does not admit the same clients to ${standby.group}/${standby.resource} as ${primary.node}`,
-        // Each node's replication rules often name the other node.
-        isCertain: kind !== "replication",
-        text: `The rules in ${kind === "ident" ? "pg_ident" : "pg_hba"}.conf differ (${detail})`,
-        fix: "Make them the same on both nodes, and reload PostgreSQL",
-      },
-    ];
+    const [ours, theirs] = [primary, standby].map(({ rules }) => rules[kind]?.map(({ digest }) => digest));
+    if (!ours || !theirs || ours.join() === theirs.join()) return [];
+    const extra = onNodes([primary, standby], ({ rules }) => rules[kind] ?? []).find(
+      ({ digest }) => !ours.includes(digest) || !theirs.includes(digest),
+    );
+    // Each node's replication rules often name the other node.
+    const isCertain = kind !== "replication";
+    return [{ node: standby.node, isCertain, why: say("rules-differ", primary, kind, extra) }];
   });
 }
 
-function certificates({ primary, standby }: Both): Difference[] {
-  const { node, certificate: theirs, clientAuthorities } = standby;
-  const ours = primary.certificate;
-  const found: Difference[] = [];
-  if (
-    ours &&
-    theirs &&
-    !ours.authorities.some((id) =>
-      theirs.authorities.some((other) => id.startsWith(other) || other.startsWith(id)),
-    )
-  )
-    found.push({
-      node,
-      // Few clients verify a self-signed certificate.
-      isCertain: !ours.isSelfSigned,
-      text: `Its TLS certificate is from another CA (${theirs.issuer}) than that of ${primary.node} (${ours.issuer})`,
-      fix: "Use certificates from the same CA on both nodes",
-    });
-  if (clientAuthorities && primary.clientAuthorities?.some((id) => !clientAuthorities.includes(id)))
-    found.push({
-      node,
-      text: `Its ssl_ca_file lacks a CA that ${primary.node} accepts client certificates from`,
-      fix: "Use the same file on both nodes",
-    });
-  return found;
+function serverCa(both: Both): Difference[] {
+  const [ours, theirs] = [both.primary.certificate, both.standby.certificate];
+  if (!ours || !theirs) return [];
+  const isShared = (id: string) =>
+    theirs.authorities.some((other) => id.startsWith(other) || other.startsWith(id));
+  if (ours.authorities.some(isShared)) return [];
+  // Few clients verify a self-signed certificate.
+  return [{ node: both.standby.node, isCertain: !ours.isSelfSigned, why: say("other-ca", both) }];
 }
 
-const requirementFixes = {
-  library: "Install the extension's package there",
-  locale: "Generate or install it there",
-  tablespace: "Mount its disk there, or create the directory for the user postgres",
-};
+function clientCas({ primary, standby: { node, clientAuthorities: theirs } }: Both): Difference[] {
+  const isMissing = theirs && primary.clientAuthorities?.some((id) => !theirs.includes(id));
+  return isMissing ? [{ node, why: say("client-ca-missing", primary.node) }] : [];
+}
 
 /** A takeover changes nothing about what both nodes lack. */
 function requirements({ all, group, isReplicated }: Both): Difference[] {
   const mayBeMounted = group.resources.some(({ type }) =>
     ["ocf", "genericScript", "genericService"].includes(type),
   );
-  return all.flatMap(({ node, requirements: own }) =>
-    own.flatMap(({ kind, name, isPresent }) => {
-      const isOnPeer = () =>
-        all.some((other) => other.requirements.some((item) => item.name === name && item.isPresent));
-      if (isPresent || !isOnPeer()) return [];
-      const isData = kind === "tablespace" && !isReplicated;
-      const fix = isData ? "Keep tablespaces on the group's disks" : requirementFixes[kind];
-      return [
-        {
-          node,
-          isCertain: !(isData && mayBeMounted),
-          text: `The ${kind} ${name} is missing on ${node}`,
-          fix,
-        },
-      ];
-    }),
-  );
+  const needed = onNodes(all, (server) => server.requirements);
+  const present = needed.filter(({ isPresent }) => isPresent).map(({ name }) => name);
+  return needed
+    .filter(({ name, isPresent }) => !isPresent && present.includes(name))
+    .map((item) => {
+      const isData = item.kind === "tablespace" && !isReplicated;
+      return { node: item.node, isCertain: !(isData && mayBeMounted), why: say("missing", item, isData) };
+    });
 }

@@ -1,15 +1,8 @@
 /** PostgreSQL problems that leave the pair protected: retained WAL, and objects that a takeover leaves behind. */
-import { formatList } from "../../fleet/index.ts";
+import { defineMessages, formatList, type Message, render } from "../../fleet/index.ts";
 import type { MscsPolicy } from "../types.ts";
-import {
-  isRaisedOnReplica,
-  type NodeServer,
-  type Reports,
-  type Servers,
-  serversOf,
-  settingOf,
-} from "./postgres-servers.ts";
-import { postgresSettings } from "./postgres-settings.ts";
+import { labelOf, type NodeServer, type Reports, type Servers, serversOf } from "./postgres-servers.ts";
+import { isRaisedOnReplica, postgresSettings, settingOf } from "./postgres-settings.ts";
 
 interface PostgresProblem {
   code:
@@ -33,146 +26,154 @@ export interface Loss {
   message: string;
 }
 
-export function postgresProblems(policy: MscsPolicy, reports: Reports): PostgresProblem[] {
-  return findAll(policy, reports).map(({ code, topic, message, fix }) => ({ code, topic, message, fix }));
+interface Found extends Pick<PostgresProblem, "code"> {
+  topic?: string;
+  lostIn?: Loss["lostIn"] | undefined;
+  text: Message<Pick<PostgresProblem, "message" | "fix">>;
 }
 
-export function postgresLosses(policy: MscsPolicy, reports: Reports): Loss[] {
-  return findAll(policy, reports).flatMap(({ group, lostIn, message }) =>
-    lostIn ? { group, lostIn, message } : [],
+export type FoundLoss = Omit<Loss, "message"> & Pick<Found, "text">;
+
+type Slot = NodeServer["slots"][number] & { server: NodeServer };
+type Indexes = NonNullable<NodeServer["outdatedIndexes"]>[number];
+
+const slotText = ({ name, server }: Slot): string =>
+  `The replication slot ${name} of ${labelOf(server)} on ${server.node}`;
+
+const dropText = ({ name, server }: Slot): string =>
+  `drop it on ${server.node}: SELECT pg_drop_replication_slot('${name}')`;
+
+const say = defineMessages({
+  "not-archived": (server: NodeServer, isReplicated: boolean) => ({
+    message: `WAL archiving of ${labelOf(server)} is failing on ${server.node}. WAL fills its disk${isReplicated ? ", and a move or failover now leaves a gap in the archive" : ""}.`,
+    fix: `Look for the archiver's error in PostgreSQL's log on ${server.node}.${isReplicated ? " If the group moves before it is fixed, take a new base backup." : ""}`,
+  }),
+  "unlogged-tables": (primary: NodeServer, isReplicated: boolean) => ({
+    message: `A ${isReplicated ? "move or failover" : "failover"} of ${labelOf(primary)} empties the unlogged tables in ${formatList(primary.unloggedIn)}.`,
+    fix: "If their rows must survive, run ALTER TABLE ... SET LOGGED. To list them: SELECT oid::regclass FROM pg_class WHERE relpersistence = 'u'",
+  }),
+  "weak-commits": (primary: NodeServer, modes: { scope?: string; value: string }[]) => ({
+    message: `A failover of ${labelOf(primary)} can lose acknowledged commits: synchronous_commit is ${formatList(modes.map(({ scope = "the server", value }) => `${value} for ${scope}`))}.`,
+    fix: "Unless that is intended, reset it, for example with ALTER ROLE or ALTER DATABASE ... RESET synchronous_commit.",
+  }),
+  "limit-lower": (name: string, primary: NodeServer, standby: NodeServer) => ({
+    message: `${name} of ${labelOf(primary)} is set to ${settingOf(standby, name)} on ${standby.node}, but to ${settingOf(primary, name)} on ${primary.node}.`,
+    fix: "Set the same value on both nodes.",
+  }),
+  "indexes-outdated": (primary: NodeServer, { database, names, total }: Indexes) => ({
+    message: `Queries in database ${database} of ${labelOf(primary)} can return wrong results. These indexes were built with another collation version: ${formatList([...names, ...(total > names.length ? [`${total - names.length} more`] : [])])}.`,
+    fix: `On ${primary.node}, rebuild them with REINDEX. Then record the new version with ALTER DATABASE ... REFRESH COLLATION VERSION, or with ALTER COLLATION ... REFRESH VERSION.`,
+  }),
+  "slot-unused": (slot: Slot) => ({
+    message: `${slotText(slot)} has no client, and keeps WAL.`,
+    fix: `If no client needs it, ${dropText(slot)}`,
+  }),
+  "slot-blocks-sync": (slot: Slot) => ({
+    message: `${slotText(slot)} keeps WAL, and keeps the primary's slot of that name from being synchronized.`,
+    fix: `If its client now uses the primary, ${dropText(slot)}`,
+  }),
+  "slot-on-replica": (slot: Slot) => ({
+    message: `${slotText(slot)} keeps WAL on the replica, and would repeat old changes after a move.`,
+    fix: `If no client needs it, ${dropText(slot)}`,
+  }),
+  "slot-stays-behind": (slot: Slot) => ({
+    message: `${slotText(slot)} stays behind in a move or failover, so its client loses its position.`,
+    fix: `From PostgreSQL 17, a logical slot can be a failover slot. If no client needs it, ${dropText(slot)}`,
+  }),
+  "slot-not-synced": (slot: Slot, node: string, off: string[]) => ({
+    message: `${slotText(slot)} is not synchronized to ${node}, so its client loses its position in a move or failover.`,
+    fix:
+      off.length > 0
+        ? `Turn on ${formatList(off)} on both nodes.`
+        : `Check that its client is reading, and PostgreSQL's log on ${node}.`,
+  }),
+});
+
+const finders = [archiving, unloggedTables, weakCommits, lowerLimits, slots, outdatedIndexes];
+const findAll = (servers: Servers): Found[] => finders.flatMap((find) => find(servers));
+
+export function postgresProblems(policy: MscsPolicy, reports: Reports): PostgresProblem[] {
+  return serversOf(policy, reports).flatMap((servers) =>
+    findAll(servers).map(({ code, topic = "", text }) => ({
+      code,
+      topic: `${code} ${servers.group.name}/${servers.resource.name} ${topic}`.trim(),
+      ...render(text),
+    })),
   );
 }
 
-function findAll(policy: MscsPolicy, reports: Reports): (Found[number] & { group: string; topic: string })[] {
-  return serversOf(policy, reports).flatMap((servers) => {
-    const label = `${servers.group.name}/${servers.resource.name}`;
-    return [archiving, unloggedTables, weakCommits, lowerLimits, slots, outdatedIndexes]
-      .flatMap((find) => find(servers, label))
-      .map((problem) => ({
-        ...problem,
-        group: servers.group.name,
-        topic: `${problem.code} ${label} ${problem.topic ?? ""}`.trim(),
-      }));
-  });
+export function postgresLosses({ policy, reports }: { policy: MscsPolicy; reports: Reports }): FoundLoss[] {
+  return serversOf(policy, reports).flatMap((servers) =>
+    findAll(servers).flatMap(({ lostIn, text }) =>
+      lostIn ? { group: servers.group.name, lostIn, text } : [],
+    ),
+  );
 }
 
-type Found = (Omit<PostgresProblem, "topic"> & { topic?: string; lostIn?: Loss["lostIn"] | undefined })[];
-
-function archiving({ all, isReplicated }: Servers, label: string): Found {
+function archiving({ all, isReplicated }: Servers): Found[] {
+  const lostIn = isReplicated ? "move" : undefined;
   return all
     .filter(({ isArchivingFailing }) => isArchivingFailing)
-    .map(({ node }) => ({
-      code: "archiving-failing",
-      lostIn: isReplicated ? "move" : undefined,
-      message: `WAL archiving of ${label} is failing on ${node}. WAL fills its disk${isReplicated ? ", and a move or failover now leaves a gap in the archive" : ""}.`,
-      fix: `Look for the archiver's error in PostgreSQL's log on ${node}.${isReplicated ? " If the group moves before it is fixed, take a new base backup." : ""}`,
-    }));
+    .map((one) => ({ code: "archiving-failing", lostIn, text: say("not-archived", one, isReplicated) }));
 }
 
-function unloggedTables({ primary, isReplicated }: Servers, label: string): Found {
+function unloggedTables({ primary, isReplicated }: Servers): Found[] {
   if (!primary?.unloggedIn.length) return [];
-  return [
-    {
-      code: "unlogged-tables",
-      lostIn: isReplicated ? "move" : "failover",
-      message: `A ${isReplicated ? "move or failover" : "failover"} of ${label} empties the unlogged tables in ${formatList(primary.unloggedIn)}.`,
-      fix: "If their rows must survive, run ALTER TABLE ... SET LOGGED. To list them: SELECT oid::regclass FROM pg_class WHERE relpersistence = 'u'",
-    },
-  ];
+  const lostIn = isReplicated ? "move" : "failover";
+  return [{ code: "unlogged-tables", lostIn, text: say("unlogged-tables", primary, isReplicated) }];
 }
 
-function weakCommits({ primary, resource, isReplicated }: Servers, label: string): Found {
+function weakCommits({ primary, resource, isReplicated }: Servers): Found[] {
   if (!primary || (resource.type === "replicatedPostgresql" && !resource.synchronous)) return [];
   // For a whole replicated server, this ends the pair's protection instead.
-  const server = isReplicated
-    ? []
-    : [{ scope: "the server", value: settingOf(primary, "synchronous_commit") }];
+  const server = isReplicated ? [] : [{ value: settingOf(primary, "synchronous_commit") }];
   const lowered = [...server, ...primary.commitModes].filter(
     ({ value }) => value === "off" || (isReplicated && value === "local"),
   );
   if (lowered.length === 0) return [];
-  return [
-    {
-      code: "commits-not-durable",
-      lostIn: "failover",
-      message: `A failover of ${label} can lose acknowledged commits: synchronous_commit is ${formatList(lowered.map(({ scope, value }) => `${value} for ${scope}`))}.`,
-      fix: "Unless that is intended, reset it, for example with ALTER ROLE or ALTER DATABASE ... RESET synchronous_commit.",
-    },
-  ];
+  return [{ code: "commits-not-durable", lostIn: "failover", text: say("weak-commits", primary, lowered) }];
 }
 
-function lowerLimits({ primary, standby, isReplicated }: Servers, label: string): Found {
+function lowerLimits({ primary, standby, isReplicated }: Servers): Found[] {
   if (!isReplicated || !primary || !standby) return [];
   return [...postgresSettings.keys()]
-    .filter(
-      (name) =>
-        isRaisedOnReplica(name) && Number(settingOf(standby, name)) < Number(settingOf(primary, name)),
-    )
-    .map((name) => ({
-      code: "replica-limit-lower",
-      message: `${name} of ${label} is set to ${settingOf(standby, name)} on ${standby.node}, but to ${settingOf(primary, name)} on ${primary.node}.`,
-      fix: "Set the same value on both nodes.",
-    }));
+    .filter(isRaisedOnReplica)
+    .filter((name) => Number(settingOf(standby, name)) < Number(settingOf(primary, name)))
+    .map((name) => ({ code: "replica-limit-lower", text: say("limit-lower", name, primary, standby) }));
 }
 
-function outdatedIndexes({ primary }: Servers, label: string): Found {
-  return (primary?.outdatedIndexes ?? []).map(({ database, names, total }) => ({
+function outdatedIndexes({ primary }: Servers): Found[] {
+  if (!primary?.outdatedIndexes) return [];
+  return primary.outdatedIndexes.map((indexes) => ({
     code: "indexes-outdated",
-    topic: database,
-    message: `Queries in database ${database} of ${label} can return wrong results. These indexes were built with another collation version: ${formatList([...names, ...(total > names.length ? [`${total - names.length} more`] : [])])}.`,
-    fix: `On ${primary?.node}, rebuild them with REINDEX. Then record the new version with ALTER DATABASE ... REFRESH COLLATION VERSION, or with ALTER COLLATION ... REFRESH VERSION.`,
+    topic: indexes.database,
+    text: say("indexes-outdated", primary, indexes),
   }));
 }
 
-function slots(servers: Servers, label: string): Found {
-  return servers.all.flatMap((server) =>
-    server.slots.flatMap((slot): Found => {
-      const fault = slotFault(slot, server, servers);
-      if (fault === null) return [];
-      const message = `The replication slot ${slot.name} of ${label} on ${server.node} ${fault.text}.`;
-      // A client that finds an old slot of its name on the new primary gets rows twice.
-      const isInUse = servers.primary?.slots.some(({ name }) => name === slot.name);
-      const lostIn = servers.isReplicated && isInUse ? "move" : undefined;
-      return [
-        { code: "replication-slot", topic: `${server.node} ${slot.name}`, lostIn, message, fix: fault.fix },
-      ];
-    }),
-  );
+function slots(servers: Servers): Found[] {
+  const all = servers.all.flatMap((server) => server.slots.map((slot) => ({ ...slot, server })));
+  return all.flatMap((slot) => {
+    const text = slotFault(slot, servers);
+    // A client that finds an old slot of its name on the new primary gets rows twice.
+    const isInUse = servers.primary?.slots.some(({ name }) => name === slot.name);
+    const lostIn = servers.isReplicated && isInUse ? "move" : undefined;
+    return text ? { code: "replication-slot", topic: `${slot.server.node} ${slot.name}`, lostIn, text } : [];
+  });
 }
 
-function slotFault(
-  { name, isActive, isFailover, isSynced }: NodeServer["slots"][number],
-  { node, isPrimary }: NodeServer,
-  { primary, standby, isReplicated }: Servers,
-): { text: string; fix: string } | null {
-  const drop = `drop it on ${node}: SELECT pg_drop_replication_slot('${name}')`;
-  const unused = `If no client needs it, ${drop}`;
-  if (!isReplicated) return isActive ? null : { text: "has no client, and keeps WAL", fix: unused };
-  if (!isPrimary) {
-    if (isSynced) return null;
-    return primary?.slots.some((slot) => slot.name === name && slot.isFailover)
-      ? {
-          text: "keeps WAL, and keeps the primary's slot of that name from being synchronized",
-          fix: `If its client now uses the primary, ${drop}`,
-        }
-      : { text: "keeps WAL on the replica, and would repeat old changes after a move", fix: unused };
+function slotFault(slot: Slot, { primary, standby, isReplicated }: Servers): Found["text"] | null {
+  if (!isReplicated) return slot.isActive ? null : say("slot-unused", slot);
+  if (!slot.server.isPrimary) {
+    const isOnPrimary = primary?.slots.some(({ name, isFailover }) => name === slot.name && isFailover);
+    return slot.isSynced ? null : say(isOnPrimary ? "slot-blocks-sync" : "slot-on-replica", slot);
   }
-  if (!isFailover)
-    return {
-      text: "stays behind in a move or failover, so its client loses its position",
-      fix: `From PostgreSQL 17, a logical slot can be a failover slot. ${unused}`,
-    };
+  if (!slot.isFailover) return say("slot-stays-behind", slot);
   if (standby === undefined) return null;
   const off = ["sync_replication_slots", "hot_standby_feedback"].filter(
     (setting) => settingOf(standby, setting) !== "on",
   );
   // An unsynchronized slot of the same name is reported for the replica.
-  if (off.length === 0 && standby.slots.some((slot) => slot.name === name)) return null;
-  return {
-    text: `is not synchronized to ${standby.node}, so its client loses its position in a move or failover`,
-    fix:
-      off.length > 0
-        ? `Turn on ${formatList(off)} on both nodes.`
-        : `Check that its client is reading, and PostgreSQL's log on ${standby.node}.`,
-  };
+  if (off.length === 0 && standby.slots.some(({ name }) => name === slot.name)) return null;
+  return say("slot-not-synced", slot, standby.node, off);
 }

@@ -1,8 +1,8 @@
 /** Joins each PostgreSQL resource of a pair with what its nodes report about it. */
 import { possibleOwnersOf } from "../pacemaker/compile-group.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
+import { onNodes } from "../validation/facts.ts";
 import type { PostgresFacts, Readiness } from "./facts.ts";
-import { postgresSettings } from "./postgres-settings.ts";
 
 export type PostgresResource = Extract<MscsResource, { type: "postgresql" | "replicatedPostgresql" }>;
 export type NodeServer = PostgresFacts & { node: string };
@@ -18,12 +18,8 @@ export interface Servers {
   standby: NodeServer | undefined;
 }
 
-export function postgresResources({
-  groups,
-}: {
-  groups: readonly MscsGroup[];
-}): Pick<Servers, "group" | "resource">[] {
-  return groups.flatMap((group) =>
+export function postgresResources(pair: { groups: readonly MscsGroup[] }) {
+  return pair.groups.flatMap((group) =>
     group.resources
       .filter((resource) => resource.type === "postgresql" || resource.type === "replicatedPostgresql")
       .map((resource) => ({ group, resource })),
@@ -32,10 +28,8 @@ export function postgresResources({
 
 export function serversOf(policy: MscsPolicy, reports: Reports): Servers[] {
   return postgresResources(policy).map(({ group, resource }) => {
-    const all = reports.flatMap(({ node, readiness }) =>
-      (readiness?.postgres ?? [])
-        .filter((facts) => facts.group === group.name && facts.resource === resource.name)
-        .map((facts) => ({ ...facts, node })),
+    const all = onNodes(reports, ({ readiness }) =>
+      readiness?.postgres?.filter((facts) => facts.group === group.name && facts.resource === resource.name),
     );
     const [primary, standby] = [true, false].map((wanted) => {
       const found = all.filter(({ isPrimary }) => isPrimary === wanted);
@@ -58,11 +52,4 @@ export function uncomparedServers(policy: MscsPolicy, reports: Reports): Servers
   );
 }
 
-export function settingOf({ settings }: PostgresFacts, name: string): string {
-  return settings[name] ?? postgresSettings.get(name)?.fallback ?? "";
-}
-
-/** A replica cannot run with less than its primary has of these, so its resource agent raises them. */
-export function isRaisedOnReplica(name: string): boolean {
-  return postgresSettings.get(name)?.rule === "limit" && name !== "max_replication_slots";
-}
+export const labelOf = ({ group, resource }: NodeServer): string => `${group}/${resource}`;

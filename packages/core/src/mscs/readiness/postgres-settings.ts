@@ -1,4 +1,5 @@
 /** The PostgreSQL settings that clients depend on. Agents report the values of only these, because others may contain passwords. */
+import type { PostgresFacts } from "./facts.ts";
 
 interface ComparedSetting {
   /**
@@ -74,6 +75,15 @@ export const postgresSettings: ReadonlyMap<string, ComparedSetting> = new Map([
   }),
 ]);
 
+export function settingOf({ settings }: PostgresFacts, name: string): string {
+  return settings[name] ?? postgresSettings.get(name)?.fallback ?? "";
+}
+
+/** A replica cannot run with less than its primary has of these, so its resource agent raises them. */
+export function isRaisedOnReplica(name: string): boolean {
+  return postgresSettings.get(name)?.rule === "limit" && name !== "max_replication_slots";
+}
+
 /** Stands for a value that stays on its node. */
 export const withheldValue = "(set)";
 
@@ -91,15 +101,8 @@ export function reportedSetting(name: string, written: string): string | null {
   if (name.includes(".") || name === "archive_command") return written === "" ? null : withheldValue;
   const setting = postgresSettings.get(name);
   if (setting === undefined) return null;
-  const value = canonical(
-    name,
-    written
-      .toLowerCase()
-      .replaceAll('"', "")
-      .replaceAll(/\s*,\s*/g, ",")
-      .trim(),
-    setting,
-  );
+  const unquoted = written.toLowerCase().replaceAll('"', "");
+  const value = canonical(name, unquoted.replaceAll(/\s*,\s*/g, ",").trim(), setting);
   return value === setting.fallback ? null : value.slice(0, 500);
 }
 

@@ -1,9 +1,8 @@
-/** The input of `validatePair`, and helpers for building test results. */
-import { distributionOf, installCommand, type Requirement } from "../../fleet/index.ts";
+/** The input of `validatePair`, and helpers for reading it. */
+import { distributionOf, inSubnet, installCommand, parseCidr, type Requirement } from "../../fleet/index.ts";
 import { holdsSharedDisk } from "../resources/types.ts";
-import type { MscsPolicy } from "../types.ts";
+import type { MscsNetwork, MscsPolicy } from "../types.ts";
 import type { NodeFacts, SystemFacts, WitnessFacts } from "./node-facts.ts";
-import type { ValidationCategory, ValidationTest } from "./report.ts";
 
 /** The result of inspecting one machine. If `facts` is null, `why` gives the reason. */
 export interface Inspected<T> {
@@ -42,77 +41,15 @@ function withoutExample({ cluster, engine }: MscsPolicy, facts: NodeFacts): Node
   return { ...facts, runningPair: null, ports: free };
 }
 
-interface Subject {
-  id: string;
-  category: ValidationCategory;
-  title: string;
-  node?: string | null;
-}
-
-/** Returns a factory for the ID, title and optional node of the tests in one category. */
-export function subjectsOf(category: ValidationCategory) {
-  return (id: string, title: string, node?: string): Subject => ({
-    id: `${category}.${id}`,
-    category,
-    title,
-    ...(node === undefined ? {} : { node }),
+/** Collects items from each machine, and adds the machine's name to them. */
+export function onNodes<Machine extends { node: string }, Item extends object>(
+  machines: readonly Machine[],
+  itemsOf: (machine: Machine) => Item | Item[] | undefined,
+): (Item & { node: string })[] {
+  return machines.flatMap((machine) => {
+    const found = itemsOf(machine) ?? [];
+    return (Array.isArray(found) ? found : [found]).map((item) => ({ ...item, node: machine.node }));
   });
-}
-
-export function passed(subject: Subject, found: string): ValidationTest {
-  return { ...subject, node: subject.node ?? null, result: "pass", found, cure: null };
-}
-
-/** A sentence. If its test can find more than one thing, it comes with the values that tell which. */
-export type Found = string | [about: string, sentence: string];
-
-export function failedFor(subject: Subject, faults: readonly Found[], cure: string): ValidationTest {
-  const found = [...new Set(faults.map((fault) => (Array.isArray(fault) ? fault[1] : fault)))].join("\n");
-  const about = faults.flatMap((fault) => (Array.isArray(fault) ? fault[0] : []));
-  return { ...subject, node: subject.node ?? null, result: "fail", found, cure, about };
-}
-
-export function failed(subject: Subject, found: Found, cure: string): ValidationTest {
-  return failedFor(subject, [found], cure);
-}
-
-export function warned(subject: Subject, found: Found, cure: string): ValidationTest {
-  return { ...failed(subject, found, cure), result: "warning" };
-}
-
-/** A test that should have run but could not. */
-export function skipped(subject: Subject, why: string): ValidationTest {
-  const cure = "Fix the cause and run the validation again.";
-  return { ...subject, node: subject.node ?? null, result: "skipped", found: why, cure };
-}
-
-/** A test that does not apply to this pair. */
-export function notApplicable(subject: Subject, why: string): ValidationTest {
-  return { ...subject, node: subject.node ?? null, result: "skipped", found: why, cure: null };
-}
-
-/** Passes with the message `fine` if there are no faults. Otherwise fails with one fault per line. */
-export function passOrFail(
-  subject: Subject,
-  faults: readonly Found[],
-  texts: { fine: string; cure: string },
-): ValidationTest {
-  return faults.length === 0 ? passed(subject, texts.fine) : failedFor(subject, faults, texts.cure);
-}
-
-/** Checks that both nodes report the same value, and lists each node's value if they differ. */
-export function sameOnBothNodes(
-  subject: Subject,
-  { known }: Inspection,
-  texts: { of(facts: NodeFacts): string; cure: string },
-): ValidationTest {
-  const [first, second] = known;
-  if (!first || !second) return skipped(subject, "Both nodes must respond for this comparison.");
-  const [a, b] = [texts.of(first), texts.of(second)];
-  if (a === b) return passed(subject, a);
-  // An update of either node must not void an accepted difference.
-  const about = `${a} ${b}`.replaceAll(/\d+(\.\d+)+/g, "");
-  return failed(subject, [about, `${first.node} has ${a}\n${second.node} has ${b}`], texts.cure);
 }
 
 /** The install command for the machine's distribution. */
@@ -127,11 +64,13 @@ export function resourcesOf(policy: MscsPolicy) {
   );
 }
 
-type NodeTest = (facts: NodeFacts, inspection: Inspection) => ValidationTest | ValidationTest[];
+export const nodesOf = ({ nodes }: MscsPolicy): string[] => nodes.map(({ node }) => node);
 
-export function perNode(...tests: NodeTest[]): (inspection: Inspection) => ValidationTest[] {
-  return (inspection) =>
-    inspection.known.flatMap((facts) => tests.flatMap((test) => test(facts, inspection)));
+export const peerName = ({ nodes: [a, b] }: MscsPolicy, node: string) => (a.node === node ? b.node : a.node);
+
+export function isOnNetwork(address: string, { subnet }: MscsNetwork): boolean {
+  const cidr = parseCidr(subnet);
+  return cidr !== null && inSubnet(address, cidr);
 }
 
 /** A split brain would destroy a shared disk. Without one, a service would merely run twice. */

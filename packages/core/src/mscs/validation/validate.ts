@@ -1,9 +1,12 @@
 /** Validates a planned or running pair from the facts that its agents collected (like Test-Cluster). */
+import { render } from "../../fleet/index.ts";
 import { pairChecks } from "../checks/catalog.ts";
-import type { Gap } from "../checks/check.ts";
+import { type FoundGap, renderGap } from "../checks/check.ts";
 import type { MscsPolicy } from "../types.ts";
-import { type Found, failedFor, inspectionOf, type PairInspection } from "./facts.ts";
+import { inspectionOf, type PairInspection } from "./facts.ts";
+import { failed, warned } from "./outcomes.ts";
 import type { ValidationCategory, ValidationReport, ValidationTest } from "./report.ts";
+import type { Row } from "./rows.ts";
 
 const categories: readonly ValidationCategory[] = ["inventory", "network", "storage", "configuration"];
 
@@ -16,25 +19,23 @@ export function validatePair(
   const inspection = inspectionOf(policy, found);
   const tests = pairChecks.flatMap(({ test, find }) => {
     const gaps = find?.({ policy, reports: inspection.known }) ?? [];
-    return (test?.(inspection) ?? []).map(({ group, ...row }) => {
-      const isOwn = (gap: Gap): boolean =>
-        (!row.node || gap.node === row.node) && (!group || gap.group === group);
-      return withGaps(row, gaps.filter(isOwn));
-    });
+    return (test?.(inspection) ?? []).map((row) => renderRow(row, gaps));
   });
-  return categories.flatMap((wanted) =>
-    [...tests, ...pathTests].filter(({ category }) => category === wanted),
-  );
+  const all = [...tests, ...pathTests];
+  return categories.flatMap((wanted) => all.filter(({ category }) => category === wanted));
 }
 
-function withGaps(row: ValidationTest, gaps: readonly Gap[]): ValidationTest {
+/** The gaps of the row's node or group override its outcome. */
+function renderRow({ node, group, outcome, ...subject }: Row, all: FoundGap[]): ValidationTest {
+  const row = { ...subject, node: node ?? null, ...render(outcome) };
+  const gaps = all.filter((gap) => (!node || gap.node === node) && (!group || gap.group === group));
   if (gaps.length === 0 || row.result === "skipped") return row;
-  const faults = gaps.map(
-    ({ cause, found = cause, about }): Found => (about ? [about, `${found}.`] : `${found}.`),
-  );
-  const fixes = new Set(gaps.map(({ fix = "Remove the cause" }) => `${fix}.`));
+  const texts = gaps.map(renderGap);
+  const faults = texts.map(({ cause, found = cause }) => `${found}.`);
+  const fixes = new Set(texts.map(({ fix = "Remove the cause" }) => `${fix}.`));
+  const about = gaps.flatMap((gap) => gap.about ?? []);
   const isFailed = gaps.some(({ level, result }) => (result ? result === "fail" : level === "fault"));
-  return { ...failedFor(row, faults, [...fixes].join("\n")), result: isFailed ? "fail" : "warning" };
+  return { ...row, ...(isFailed ? failed : warned)(faults, [...fixes].join("\n"), about) };
 }
 
 /** The overall result. A test that should have run but was skipped counts as a warning. */
