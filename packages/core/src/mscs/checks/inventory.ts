@@ -1,6 +1,6 @@
 /** Inventory tests of a pair's validation: the two machines match, and each has the required software. */
 
-import { checkMinimumVersion, defineMessages, tooOldFix } from "../../fleet/index.ts";
+import { checkMinimumVersion, defineMessages, type Message, tooOldFix } from "../../fleet/index.ts";
 import type { MscsPolicy } from "../types.ts";
 import { clockSkewFix, clockSkewText, maxClockSkewMs } from "../validation/clock.ts";
 import { type Inspected, type Inspection, installHint, onNodes } from "../validation/facts.ts";
@@ -60,6 +60,8 @@ const say = defineMessages({
     "Install the same release on both nodes. Agents and databases from different releases may be incompatible.",
   "architecture-fix": () =>
     "Use two machines with the same architecture. Data files are not portable between architectures.",
+  "engine-versions": (corosync?: string | null, pacemaker?: string | null) =>
+    `corosync ${corosync ?? "not installed"}, pacemakerd ${pacemaker ?? "not installed"}`,
   "engine-fix": () => "Install the same versions of corosync and pacemaker on both nodes.",
   "kernels-differ": (a: NodeFacts, b: NodeFacts) =>
     warned(
@@ -142,10 +144,9 @@ function postgresVersions(known: readonly NodeFacts[]): Outcome {
   return sameOnBoth(known, versions, say("postgresql-fix"));
 }
 
-function engineVersions({ programs: list }: NodeFacts): string {
-  return ["corosync", "pacemakerd"]
-    .map((name) => `${name} ${list.find((program) => program.name === name)?.version ?? "not installed"}`)
-    .join(", ");
+function engineVersions({ programs: list }: NodeFacts): Message {
+  const versionOf = (name: string) => list.find((program) => program.name === name)?.version;
+  return say("engine-versions", versionOf("corosync"), versionOf("pacemakerd"));
 }
 
 function clock({ facts, clockAheadMs: aheadMs, clockSlackMs: slackMs }: Machine): Outcome {

@@ -134,6 +134,8 @@ const say = defineMessages({
       `${responseText(peer)}, but not to full-size packets.`,
       "Set the same MTU on both interfaces and on every switch between them.",
     ),
+  mtus: (mtus: (number | null | undefined)[]) =>
+    mtus.map((mtu, index) => `link ${index}: ${mtu ?? "unknown"}`).join(", "),
   "mtu-fix": () => "Set the same MTU on both interfaces of each link.",
 
   "port-open": (address: string, port: number) => passed(`${address} responds on UDP ${port}.`),
@@ -265,10 +267,8 @@ function heartbeatPort(
 
 function mtuEqual({ policy, known }: Inspection): Outcome {
   const mtus = (facts: NodeFacts) =>
-    heartbeatsOf(policy, facts)
-      .map((address, index) => `link ${index}: ${interfaceWith(facts, address)?.mtu ?? "unknown"}`)
-      .join(", ");
-  return sameOnBoth(known, mtus, say("mtu-fix"));
+    heartbeatsOf(policy, facts).map((address) => interfaceWith(facts, address)?.mtu);
+  return sameOnBoth(known, (facts) => say("mtus", mtus(facts)), say("mtu-fix"));
 }
 
 /** Each group address must be on a network that both nodes are connected to. */

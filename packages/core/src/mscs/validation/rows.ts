@@ -20,15 +20,20 @@ export function perNode(test: (facts: NodeFacts, inspection: Inspection) => Row 
   return (inspection: Inspection): Row[] => onNodes(inspection.known, (facts) => test(facts, inspection));
 }
 
-type NodeValue = { node: string; value: string };
+/** A string is a node's own value, such as its architecture. */
+type Value = Message | string;
+type NodeValue = { node: string; value: Value };
+
+const shown = (value: Value): string => (typeof value === "string" ? value : render(value));
+const dataOf = (value: Value): string => (typeof value === "string" ? value : JSON.stringify(value.args));
 
 const say = defineMessages({
-  values: (values: readonly string[]) => passed(values.join(", ")),
+  values: (values: readonly Value[]) => passed(values.map(shown).join(", ")),
   "not-compared": () => skipped("Both nodes must respond for this comparison."),
   "nodes-differ": (a: NodeValue, b: NodeValue, fix: Message) => {
     // An update of either node must not void an accepted difference.
-    const about = `${a.value} ${b.value}`.replaceAll(/\d+(\.\d+)+/g, "");
-    return failed(`${a.node} has ${a.value}\n${b.node} has ${b.value}`, render(fix), [about]);
+    const about = `${dataOf(a.value)} ${dataOf(b.value)}`.replaceAll(/\d+(\.\d+)+/g, "");
+    return failed(`${a.node} has ${shown(a.value)}\n${b.node} has ${shown(b.value)}`, render(fix), [about]);
   },
 });
 
@@ -38,8 +43,8 @@ export const passedWith = (values: readonly string[]): Outcome => say("values", 
 export const notCompared = say("not-compared");
 
 /** Checks that both nodes report the same value. Differing values are part of an accepted risk's ID. */
-export function sameOnBoth(known: readonly NodeFacts[], of: (facts: NodeFacts) => string, fix: Message) {
+export function sameOnBoth(known: readonly NodeFacts[], of: (facts: NodeFacts) => Value, fix: Message) {
   const [a, b] = known.map((facts) => ({ node: facts.node, value: of(facts) }));
   if (!a || !b) return notCompared;
-  return a.value === b.value ? passedWith([a.value]) : say("nodes-differ", a, b, fix);
+  return dataOf(a.value) === dataOf(b.value) ? say("values", [a.value]) : say("nodes-differ", a, b, fix);
 }
