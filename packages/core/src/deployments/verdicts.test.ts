@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { verbatim } from "../fleet/index.ts";
 import type { MscsPolicy, ResourceView } from "../mscs/index.ts";
 import { sampleCommon, sampleGroup, samplePair, sampleResourceView } from "../mscs/testing/sample.ts";
 import type { NodePolicy } from "../plan/index.ts";
@@ -146,7 +147,7 @@ describe("a changed probe", () => {
 describe("a deployment to a pair in maintenance", () => {
   const resultOf = (after: NodePolicy, resources = [sampleResourceView({ name: "ip" })]) => {
     const [watch] = watchesOf(withExporter, after) as [Watch];
-    const now = { state: "unchecked", reason: "nothing checks it", resources };
+    const now = { state: "unchecked", reason: verbatim("nothing checks it"), resources };
     return combineVerdicts(watch, [
       { ...(judge({ watch, now } as unknown as Comparison) as Verdict), node: null },
     ]);

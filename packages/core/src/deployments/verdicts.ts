@@ -1,10 +1,50 @@
 /** Compares a service before and after a change. Whether it works at either time is decided in `services`. */
-import { formatList, getOwn, outputText, sentence, serviceId } from "../fleet/index.ts";
+import {
+  defineMessages,
+  formatList,
+  getOwn,
+  type Message,
+  outputText,
+  type ProgramOutput,
+  paragraph,
+  render,
+  sentence,
+  serviceId,
+  verbatim,
+} from "../fleet/index.ts";
 import { observed, type ResourceView } from "../mscs/index.ts";
 import { failsFromOutside, type Service } from "../services/index.ts";
 import type { RuleView } from "../wlbs/index.ts";
 import type { ServiceResult } from "./outcome.ts";
 import { missingEvidenceMs, type Watch } from "./watches.ts";
+
+const say = defineMessages({
+  "no-report": () => "no report yet",
+  "not-started": (resources: string[]) => `${formatList(resources)} did not start`,
+  "probe-silent": (resource: string) => `the probe of ${resource} has no result`,
+  "probe-fails": (resource: string, output: ProgramOutput) =>
+    `the probe of ${resource} fails: ${outputText(output)}`,
+  "resource-down": ({ name, state, lastFailure }: ResourceView) =>
+    `resource ${name} ${lastFailure === null ? `is ${state}` : `failed: ${lastFailure}`}`,
+  "after-maintenance": () =>
+    "The change takes effect when maintenance ends, and is not rolled back if it fails.",
+  "check-leftovers": () => "Then check that no old address, mount or server is left.",
+  result: ({ tier, cluster, name, previous }: Watch, { result, reason }: Verdict, nodes: string[]) => {
+    const where = nodes.length === 0 ? "" : ` on ${formatList(nodes)}`;
+    const phrase = {
+      working: `works${where}`,
+      harmed: `stopped working${where}`,
+      "never-worked":
+        tier === "mscs" && previous !== null
+          ? "has a new resource that doesn't work"
+          : `doesn't work yet${where}`,
+      "already-broken": `still doesn't work${where}`,
+      unverified: `could not be verified${where}`,
+    }[result];
+    const why = reason === null ? "" : `: ${render(reason)}`;
+    return sentence(`${tier === "wlbs" ? "port rule" : "group"} ${serviceId(cluster, name)} ${phrase}${why}`);
+  },
+});
 
 /** A port rule on one host, or a group. */
 export interface Observation {
@@ -23,13 +63,13 @@ export interface Observation {
     | "silent"
     | "unchecked"
     | "outdated";
-  reason: string | null;
+  reason: Message | null;
   /** For a port rule, if the host reports it. */
   listener?: RuleView["listener"];
   /** The host says that `state` is still the verdict of the previous probe. */
   isLeftOver?: boolean;
   /** Why a port rule's probe has failed under the new policy, even if it passes now. */
-  earlierFailure?: string | undefined;
+  earlierFailure?: Message | undefined;
   /** Empty for a port rule. */
   resources: readonly ResourceView[];
 }
@@ -56,12 +96,12 @@ export function baselineOf({ state, resources }: Observation): Baseline {
 
 export interface Verdict {
   result: ServiceResult["result"];
-  reason: string | null;
+  reason: Message | null;
   /** The deployment must not continue, or report success. */
   isFailure: boolean;
   log: string[];
-  /** Next steps for the admin, as sentences. */
-  advice?: string;
+  /** Next steps for the admin. */
+  advice?: Message;
 }
 
 export interface Comparison {
@@ -91,7 +131,7 @@ export function judge(comparison: Comparison): Verdict | "wait" | null {
   return isRestoring && isStillBroken ? { ...found, result: "already-broken", isFailure: true } : found;
 }
 
-function verdict(result: Verdict["result"], reason: string | null = null, isFailure = false): Verdict {
+function verdict(result: Verdict["result"], reason: Message | null = null, isFailure = false): Verdict {
   return { result, reason, isFailure, log: [] };
 }
 
@@ -99,12 +139,12 @@ function verdict(result: Verdict["result"], reason: string | null = null, isFail
 function judgeUncheckedGroup(watch: Watch, { reason, resources }: Observation): Verdict {
   const unverified = verdict("unverified", reason);
   if (resources.length === 0) return unverified;
-  const deferred = "The change takes effect when maintenance ends, and is not rolled back if it fails.";
   // Pacemaker stops a resource that it did not start itself with the new parameters.
-  const leftovers = Object.values(watch.resources).includes("changed")
-    ? " Then check that no old address, mount or server is left."
-    : "";
-  return { ...unverified, advice: deferred + leftovers };
+  const mayLeaveOld = Object.values(watch.resources).includes("changed");
+  return {
+    ...unverified,
+    advice: paragraph(say("after-maintenance"), mayLeaveOld && say("check-leftovers")),
+  };
 }
 
 /** The verdict on a service whose clients fail although `node` passes its own checks. Null if the change is not to blame. */
@@ -112,16 +152,17 @@ export function judgeFromOutside(
   service: Service,
   { node, before, isRestoring }: Pick<Comparison, "before" | "isRestoring"> & { node: string | null },
 ): Verdict | null {
+  const reason = verbatim(service.reason);
   if (service.cause === "unconfirmed" && !isRestoring && wasServing(before) && !before?.failsFromOutside)
-    return verdict("unverified", service.reason, true);
+    return verdict("unverified", reason, true);
   if (!failsFromOutside(service)) return null;
   const failing = service.nodes.filter(({ health }) => health === "fails").map((each) => each.node);
   if (node !== null && failing.length > 0 && !failing.includes(node)) return null;
-  if (isRestoring) return verdict("already-broken", service.reason, true);
-  if (before === null) return verdict("never-worked", service.reason);
+  if (isRestoring) return verdict("already-broken", reason, true);
+  if (before === null) return verdict("never-worked", reason);
   return wasServing(before) && !before.failsFromOutside
-    ? verdict("harmed", service.reason, true)
-    : verdict("already-broken", service.reason);
+    ? verdict("harmed", reason, true)
+    : verdict("already-broken", reason);
 }
 
 /** A host without evidence was serving the rule's clients, so a change that makes it stop is harm too. */
@@ -174,7 +215,7 @@ function judgeGroup(comparison: Comparison): Verdict | "wait" {
   if (cause) return failure("harmed", cause);
 
   const isOverdue = waitedMs >= watch.timeoutMs;
-  if (now.state === "outdated") return isOverdue ? verdict("unverified", "no report yet", true) : "wait";
+  if (now.state === "outdated") return isOverdue ? verdict("unverified", say("no-report"), true) : "wait";
   if (now.state === "deferred") return verdict("unverified", now.reason);
   const byProbe = isRestoring ? null : judgeProbes(comparison);
   if (byProbe) return byProbe;
@@ -196,11 +237,7 @@ function judgeGroup(comparison: Comparison): Verdict | "wait" {
       : { ...failure("already-broken", failed), isFailure: false };
   if (now.state === "fails") return verdict(before === null ? "never-worked" : "already-broken", now.reason);
   const waiting = notOnline.map(({ name }) => name);
-  return verdict(
-    "unverified",
-    waiting.length > 0 ? `${formatList(waiting)} did not start` : now.reason,
-    isBusy,
-  );
+  return verdict("unverified", waiting.length > 0 ? say("not-started", waiting) : now.reason, isBusy);
 }
 
 /** Null if the probes of the resources that the change affects have nothing against it. */
@@ -213,22 +250,19 @@ function judgeProbes({ watch, before, now, waitedMs }: Comparison): Verdict | "w
     if (!found && isDue && !observed(resource, "passing"))
       return waitedMs < watch.timeoutMs
         ? "wait"
-        : verdict("unverified", `the probe of ${resource.name} has no result`, true);
+        : verdict("unverified", say("probe-silent", resource.name), true);
     if (!found) continue;
     if (found.kind === "starting" && waitedMs < watch.timeoutMs) return "wait";
-    const reason = `the probe of ${resource.name} fails: ${outputText(found.text)}`;
+    const reason = say("probe-fails", resource.name, found.text);
     if (change === "added") return verdict("never-worked", reason, true);
     return wasServing(before) ? verdict("harmed", reason, true) : verdict("already-broken", reason);
   }
   return null;
 }
 
-function failure(
-  result: Verdict["result"],
-  { name, state, lastFailure, failureLog = [] }: ResourceView,
-): Verdict {
-  const reason = `resource ${name} ${lastFailure === null ? `is ${state}` : `failed: ${lastFailure}`}`;
-  return { result, reason, isFailure: true, log: failureLog.map(outputText) };
+function failure(result: Verdict["result"], resource: ResourceView): Verdict {
+  const log = resource.failureLog?.map(outputText) ?? [];
+  return { result, reason: say("resource-down", resource), isFailure: true, log };
 }
 
 /** Changes whenever the wait for a steady state must start again. The retries of a resource that keeps failing don't count. */
@@ -256,32 +290,18 @@ export interface WatchResult extends ServiceResult {
 /** Worst first. One host without evidence does not outweigh the others, unless that is a failure. */
 const ranking = ["harmed", "never-worked", "already-broken", "working", "unverified"] as const;
 
-/** Combines a service's verdicts from all hosts. A group's only verdict has no node. */
+/** Combines a service's verdicts from all hosts. A group's only verdict has no node. The result is stored, so its text is rendered. */
 export function combineVerdicts(
-  { tier, cluster, name, previous }: Watch,
+  watch: Watch,
   verdicts: readonly (Verdict & { node: string | null })[],
 ): WatchResult | null {
   const rank = (each: Verdict) => ranking.indexOf(each.result) + (each.isFailure ? 0 : ranking.length);
   const [worst] = verdicts.toSorted((a, b) => rank(a) - rank(b));
   if (!worst) return null;
-  const { result, reason, isFailure, log, advice } = worst;
+  const { cluster, name, previous } = watch;
+  const { result, isFailure, log, advice } = worst;
   const nodes = verdicts.flatMap((each) => (rank(each) === rank(worst) ? (each.node ?? []) : []));
-  const where = nodes.length === 0 ? "" : ` on ${formatList(nodes)}`;
-  const phrase = {
-    working: `works${where}`,
-    harmed: `stopped working${where}`,
-    "never-worked":
-      tier === "mscs" && previous !== null
-        ? "has a new resource that doesn't work"
-        : `doesn't work yet${where}`,
-    "already-broken": `still doesn't work${where}`,
-    unverified: `could not be verified${where}`,
-  }[result];
-  const why = reason === null ? "" : `: ${reason}`;
-  const finding = sentence(
-    `${tier === "wlbs" ? "port rule" : "group"} ${serviceId(cluster, name)} ${phrase}${why}`,
-  );
-  const text = advice === undefined ? finding : `${finding} ${advice}`;
+  const text = render(paragraph(say("result", watch, worst, nodes), advice));
   const isNotable = isFailure || advice !== undefined || (result !== "working" && result !== "unverified");
   return { cluster, name, previous: previous ?? name, nodes, result, text, log, isFailure, isNotable };
 }

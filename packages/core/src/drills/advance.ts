@@ -3,24 +3,19 @@
  * of rebooting it, and moves its groups back. A hard step also skips the drain.
  */
 
-import { withPeriod } from "../fleet/index.ts";
-import type { FenceReport } from "../mscs/index.ts";
+import { verbatim } from "../fleet/index.ts";
 import { decide, noteOutage, takeTurn } from "../patching/advance.ts";
-import { groupsOn, type PatchFleet, servicesOf } from "../patching/fleet.ts";
+import { groupsOn, servicesOf } from "../patching/fleet.ts";
 import type { Decision, Watch } from "../patching/progress.ts";
 import { check } from "../patching/take-out.ts";
 import { graceMs, type Turn, type TurnInput, waiting } from "../patching/turn.ts";
 import type { Measurement } from "./client-meter.ts";
+import { say } from "./messages.ts";
 import { refuseDrill, withoutFailedTests } from "./preconditions.ts";
 import { awaitReturn, moveBack, type Operation, rejoin, resumeAbsentNode } from "./put-back.ts";
-import { type ResetProgress, reset, takeoverNotes } from "./reset.ts";
+import { type ResetInput, type ResetProgress, reset, takeoverNotes } from "./reset.ts";
 
-export interface DrillInput {
-  isHard: boolean;
-  /** The node resets itself, because its pair has no fencing. */
-  isCrashed: boolean;
-  /** The other node's answer, while this one is being fenced. */
-  fence: FenceReport | null;
+export interface DrillInput extends ResetInput {
   /** The pair's running and recent operations. */
   operations: readonly Operation[];
   measurements: readonly Measurement[];
@@ -53,21 +48,17 @@ function begin(turn: Turn, { isHard, operations }: DrillInput): Decision {
   if (decision.kind !== "store") return decision;
   // The measurement starts from the observers' results.
   const isPending = servicesOf(fleet, machine).some(({ outside }) => outside?.state === "pending");
-  if (isPending && !turn.hasHeld("pending", true, graceMs)) return waiting("Waiting for the outside checks.");
+  if (isPending && !turn.hasHeld("pending", true, graceMs)) return waiting(say("awaiting-checks"));
   const progress: DrillProgress = {
     ...decision.progress,
     phase: isHard ? "reboot" : "drain",
     bootId: machine.bootId,
-    peerBootId: peerBootId(fleet, machine.peers),
+    peerBootId: fleet.machine(machine.peers[0] ?? "")?.bootId ?? null,
     isFailingOver: isHard,
     groups: groupsOn(fleet, machine),
     knownOperations: operations.map(({ id }) => id),
   };
   return { kind: "store", progress };
-}
-
-function peerBootId(fleet: PatchFleet, [peer = ""]: readonly string[]): string | null {
-  return fleet.machine(peer)?.bootId ?? null;
 }
 
 function noteSurprise(turn: Turn, progress: DrillProgress, drill: DrillInput): Decision | null {
@@ -77,7 +68,7 @@ function noteSurprise(turn: Turn, progress: DrillProgress, drill: DrillInput): D
   );
   if (failed)
     return turn.note(progress, {
-      halt: halt ?? withPeriod(failed.message),
+      halt: say("obstacle", verbatim(failed.message)),
       knownOperations: [...knownOperations, failed.id],
       // A move back that has failed is not tried again.
       groups: failed.order.verb === "move" && halt === null ? [] : progress.groups,
@@ -87,9 +78,7 @@ function noteSurprise(turn: Turn, progress: DrillProgress, drill: DrillInput): D
     ({ refused, longestMs }) => refused > 0 || longestMs >= handoverLimitMs,
   );
   if (!isDrainedHost || halt !== null || !harmed) return null;
-  return turn.note(progress, {
-    halt: `New connections to ${harmed.service} ${harmed.refused > 0 ? "were refused" : "failed"}.`,
-  });
+  return turn.note(progress, { halt: say("clients-harmed", harmed) });
 }
 
 function continueStep(turn: Turn, progress: DrillProgress, drill: DrillInput): Decision {
@@ -122,12 +111,11 @@ function awaitUndo({ input: { fleet, machine } }: Turn, { operations }: DrillInp
     ({ cause, isPlanned }) => cause === "transition" && !isPlanned,
   );
   const isDraining = operations.some(({ order, state }) => order.verb === "pause" && state === "running");
-  return isMovingBack && isDraining ? waiting("Clients fail. Waiting for the result of the drain.") : null;
+  return isMovingBack && isDraining ? waiting(say("awaiting-drain")) : null;
 }
 
 function afterDrain(turn: Turn, progress: DrillProgress): Decision {
-  const { notes } = progress;
   return turn.input.machine.role === "wlbs"
-    ? turn.enter(progress, "return", { notes: [...notes, "The other hosts took over."] })
-    : turn.enter(progress, "reboot", { notes: [...notes, ...takeoverNotes(turn, progress)] });
+    ? turn.enter(progress, "return", { notes: [say("hosts-took-over")] })
+    : turn.enter(progress, "reboot", { notes: takeoverNotes(turn, progress) });
 }

@@ -1,8 +1,6 @@
 /** The preview of a drill: its steps, the expected interruptions, its risks, and what speaks against it. */
 
-import { cureBy } from "../fixes/fix.ts";
-import { formatList, type Refusal } from "../fleet/index.ts";
-import { duration } from "../format/format.ts";
+import { type Message, messageKey, paragraph, type Refusal, render } from "../fleet/index.ts";
 import {
   type FailoverRecord,
   fenceDevicesOf,
@@ -12,16 +10,15 @@ import {
   type MscsPolicy,
   needsUnfencing,
 } from "../mscs/index.ts";
-import { canDrain, groupsOn, type Machine } from "../patching/fleet.ts";
-import { lossesOf } from "../patching/index.ts";
+import { canDrain, groupsOn, lossesOf, type Machine } from "../patching/fleet.ts";
 import { type PlanFacts, patchOrder, planPatch } from "../patching/plan.ts";
 import { defaultSettings, type PatchRequest } from "../patching/request.ts";
 import { isServed, serviceId } from "../services/index.ts";
 import type { WlbsPolicy } from "../wlbs/index.ts";
-import { notReady, refuseDrill, withoutFailedTests } from "./preconditions.ts";
+import { say } from "./plan-messages.ts";
+import { refuseDrill, withoutFailedTests } from "./preconditions.ts";
 import { type DrillStep, drillAction } from "./report.ts";
 import { failoverLimitMs } from "./reset.ts";
-import { secondsText } from "./text.ts";
 import type { WiringVerdict } from "./wiring.ts";
 
 export interface DrillRequest extends Omit<PatchRequest, "update" | "script" | "reboot" | "updateTimeoutS"> {
@@ -66,19 +63,16 @@ export function planDrill(request: DrillRequest, facts: Facts): DrillPlan {
     ...(request.isHard ? busiest(machines, facts) : []).map((machine) => ({ machine, isHard: true })),
   ];
   const severity = (request.startAt ?? 0) > facts.now ? "warn" : "error";
-  const unhealthy = steps
-    .flatMap(({ machine, isHard }) => refuseDrill(fleet, machine, isHard) ?? [])
-    .map((refusal): Refusal => ({ ...refusal, severity }));
+  const unhealthy = steps.flatMap(({ machine, isHard }) => refuseDrill(fleet, machine, isHard) ?? []);
+  const distinct = new Map(unhealthy.map((refusal) => [messageKey(refusal), refusal]));
   const refusals = [
     // The safety check would repeat the same fault for each machine.
     ...run.refusals.filter(
       ({ rule }) => rule !== "B-patch-node" && (rule !== "B-patch-unsafe" || unhealthy.length === 0),
     ),
-    ...facts.outdated.map((name) =>
-      notReady(name, "Its agent is too old.", cureBy("Update it", { kind: "updateAgent", node: name })),
-    ),
-    ...facts.pairs.flatMap(({ policy, wiring }) => wiring.refusal ?? refuseFencing(policy) ?? []),
-    ...new Map(unhealthy.map((refusal) => [refusal.message, refusal])).values(),
+    ...facts.outdated.map((name) => render(say("old-agent", name))),
+    ...facts.pairs.flatMap(({ policy, wiring }) => wiring.refusal ?? refuseFencing(policy).map(render)),
+    ...[...distinct.values()].map((refusal): Refusal => ({ ...render(refusal), severity })),
   ];
   const { targets, reviewed, endAt } = run.request;
   const unfenced = facts.pairs.flatMap(({ policy }) => (lacksFencing(policy) ? [policy.cluster] : []));
@@ -89,27 +83,16 @@ export function planDrill(request: DrillRequest, facts: Facts): DrillPlan {
       cluster: machine.clusters.join(),
       action: drillAction(machine.role, isHard, unfenced.includes(machine.clusters.join())),
       isHard,
-      effect:
+      effect: render(
         machine.role === "wlbs"
           ? hostEffect(machine, { ...request, isHard }, facts)
-          : [
-              nodeEffect(machine, isHard, facts),
-              ...lossesOf(fleet, machine, { groups: groupsOn(fleet, machine), isFailover: isHard }),
-            ].join(" "),
+          : nodeEffect(machine, isHard, facts),
+      ),
     })),
-    risks: risksOf(request, machines, facts),
-    refusals: machines.length === 0 ? [nothingToDrill] : refusals,
+    risks: risksOf(request, machines, facts).map(render),
+    refusals: machines.length === 0 ? [render(say("no-machine"))] : refusals,
   };
 }
-
-const nothingToDrill: Refusal = {
-  rule: "B-patch-request",
-  severity: "error",
-  objects: [],
-  message: "There is no machine to drill",
-  reason: "A drill takes front hosts and the nodes of pairs, but no witnesses or spare nodes.",
-  cure: "Name a deployed cluster or pair.",
-};
 
 /** The worst machine to lose in each cluster: the node with the most groups, or the default host. */
 function busiest(machines: readonly Machine[], { fleet, clusters }: Facts): Machine[] {
@@ -123,33 +106,25 @@ function busiest(machines: readonly Machine[], { fleet, clusters }: Facts): Mach
   return [...new Map(ranked.map((machine) => [machine.clusters[0], machine])).values()];
 }
 
-function refuseFencing({ cluster, fencing, nodes }: MscsPolicy): Refusal | null {
+function refuseFencing({ cluster, fencing, nodes }: MscsPolicy): Message<Refusal>[] {
   const lasting = fenceDevicesOf(fencing).find(
     (device) =>
       isFabricAgent(device.agent) ||
       needsUnfencing(device.agent) ||
       nodes.some(({ node }) => fenceParameters(device, node)["pcmk_reboot_action"] === "off"),
   );
-  if (!lasting) return null;
-  const reason = `${lasting.agent} leaves a node off or cut off, and the drill could not bring it back.`;
-  return notReady(
-    cluster,
-    reason,
-    "Use fencing that reboots the node, or name only other clusters and pairs.",
-  );
+  return lasting ? [say("lasting-fence", cluster, lasting.agent)] : [];
 }
 
-function hostEffect(machine: Machine, { isHard, drainTimeoutS }: DrillRequest, { clusters }: Facts): string {
+function hostEffect(machine: Machine, { isHard, drainTimeoutS }: DrillRequest, { clusters }: Facts): Message {
   const policy = clusters.find(({ cluster }) => machine.clusters.includes(cluster));
-  if (!isHard || !policy)
-    return `No interruption. Connections still open after ${duration(drainTimeoutS * 1000)} are closed.`;
-  const { periodMs, tolerance } = policy.heartbeat;
-  return `Its connections break, and new ones wait about ${secondsText(periodMs * tolerance)}.`;
+  if (!isHard || !policy) return say("host-drains", drainTimeoutS);
+  return say("host-crashes", policy.heartbeat.periodMs * policy.heartbeat.tolerance);
 }
 
-function nodeEffect(machine: Machine, isHard: boolean, { fleet, pairs }: Facts): string {
+function nodeEffect(machine: Machine, isHard: boolean, { fleet, pairs }: Facts): Message {
   const groups = groupsOn(fleet, machine);
-  if (groups.length === 0) return "No interruption, because it runs no group.";
+  if (groups.length === 0) return say("no-groups");
   const pair = pairs.find(({ policy }) => machine.clusters.includes(policy.cluster));
   const causes = isHard ? ["node-lost", "node-fenced"] : ["move", "pause", "failback"];
   const lengths = groups.flatMap((name) => {
@@ -158,34 +133,30 @@ function nodeEffect(machine: Machine, isHard: boolean, { fleet, pairs }: Facts):
     );
     return last?.outage?.ms ?? [];
   });
-  const estimate = isHard
-    ? `at least ${duration(pair?.policy.tokenMs ?? 0)}`
-    : "the restart, usually seconds";
-  const length = lengths.length === groups.length ? `about ${duration(Math.max(...lengths))}` : estimate;
+  const lastMs = lengths.length === groups.length ? Math.max(...lengths) : null;
   const ids = groups.map((group) => serviceId(machine.clusters.join(), group));
   const users = fleet.services.filter(({ uses }) => uses?.some((id) => ids.includes(id))).map(({ id }) => id);
-  const effect = isHard
-    ? `Clients of ${formatList(ids)} fail for ${length}, and wait during the move back.`
-    : `${formatList(ids)} ${groups.length > 1 ? "move" : "moves"} away and back. Each time, clients reconnect and wait for ${length}.`;
-  return users.length === 0 ? effect : `${effect} This affects ${formatList(users)}.`;
+  return paragraph(
+    isHard ? say("groups-fail", ids, lastMs, pair?.policy.tokenMs ?? 0) : say("groups-move", ids, lastMs),
+    users.length > 0 && say("affects", users),
+    ...lossesOf(fleet, machine, { groups, isFailover: isHard }),
+  );
 }
 
-function risksOf({ isHard }: DrillRequest, machines: readonly Machine[], { fleet, pairs }: Facts): string[] {
+function risksOf({ isHard }: DrillRequest, machines: readonly Machine[], { fleet, pairs }: Facts): Message[] {
   const clusters = new Set(machines.flatMap((machine) => machine.clusters));
-  const names = (list: Facts["pairs"]): string => formatList(list.map(({ policy }) => policy.cluster));
-  const unconfirmed = names(pairs.filter(({ wiring }) => !wiring.isConfirmed && !wiring.refusal));
+  const unconfirmed = pairs.flatMap(({ policy, wiring }) =>
+    wiring.isConfirmed || wiring.refusal ? [] : policy.cluster,
+  );
+  const isUnfenced = pairs.some(({ policy }) => lacksFencing(policy));
   const unchecked = fleet.services
     .filter((service) => clusters.has(service.cluster) && isServed(service))
     .filter(({ outside }) => outside?.state !== "passing" && outside?.state !== "pending")
     .map(({ id }) => id);
   return [
-    pairs.length > 0 &&
-      `${pairs.some(({ policy }) => lacksFencing(policy)) ? "The drill" : "Fencing"} resets a node, with everything else that runs on it. Its pair has no standby until it is back.`,
-    unconfirmed &&
-      `The fence devices of ${unconfirmed} cannot confirm which machine they switch. If their plugs or addresses are swapped, the drill resets the serving node, and clients fail until a node is back.`,
-    isHard &&
-      `The outage of a hard step counts against availability, and alerts only after ${duration(failoverLimitMs)}.`,
-    unchecked.length > 0 &&
-      `Interruptions of ${formatList(unchecked)} are not measured, for lack of an outside check.`,
+    pairs.length > 0 && say("resets", isUnfenced),
+    unconfirmed.length > 0 && say("wiring-unconfirmed", unconfirmed),
+    isHard && say("outage-counts", failoverLimitMs),
+    unchecked.length > 0 && say("unmeasured", unchecked),
   ].flatMap((risk) => risk || []);
 }

@@ -1,11 +1,12 @@
 /** The last phases of a drill's step: the node rejoins, is resumed, and gets its groups back. Each function returns null if it has nothing to do. */
-import { withPeriod } from "../fleet/index.ts";
+import { type Message, paragraph, verbatim } from "../fleet/index.ts";
 import type { PairOperation } from "../mscs/index.ts";
 import { noteOutage } from "../patching/advance.ts";
 import { groupsOn, pairsOf, servicesOf } from "../patching/fleet.ts";
 import type { Decision, Progress } from "../patching/progress.ts";
-import { graceMs, reconnectMs, type Turn, waiting } from "../patching/turn.ts";
+import { ended, graceMs, notesOf, reconnectMs, type Turn, waiting } from "../patching/turn.ts";
 import { isServed } from "../services/index.ts";
+import { say } from "./messages.ts";
 import type { ResetProgress } from "./reset.ts";
 
 export type Operation = Pick<PairOperation, "id" | "state" | "message"> & { order: { verb: string } };
@@ -38,18 +39,18 @@ export function awaitReturn(
 ): Decision | null {
   const { fleet, machine } = turn.input;
   const { name, role, standing } = machine;
-  if (progress.halt === null || standing === "serving") return null;
+  const halt = verbatim(progress.halt);
+  if (halt === null || standing === "serving") return null;
   // The first command is lost if the node that accepted it has failed since.
   const isIdle = operations.every(({ state }) => state !== "running");
   const isPaused = turn.isConfirmed("paused", role === "mscs" && standing !== "unknown" && isIdle, "state");
   const next = isPaused ? turn.sendToPair("mscs.resume") : null;
   // An outage alerts anyway, and may need this machine.
   const limitMs = turn.unserved(progress) === null ? reconnectMs : turn.input.settings.healthTimeoutS * 1000;
-  if (!turn.isOverdue(progress, limitMs)) return next ?? waiting(`Waiting for ${name} to serve again.`);
+  if (!turn.isOverdue(progress, limitMs)) return next ?? waiting(say("awaiting-return", name));
   const member = pairsOf(fleet, machine)[0]?.view?.nodes.find((node) => node.name === name);
-  if (member?.pause !== null) return turn.leave(progress, progress.halt);
-  const message = [...progress.notes, progress.halt, `${name} is a standby again once it rejoins.`].join(" ");
-  return { kind: "end", state: "failed", message, isLeftOut: true };
+  if (member?.pause !== null) return turn.leave(progress, halt);
+  return { ...ended("failed", ...notesOf(progress), halt, say("standby-later", name)), isLeftOut: true };
 }
 
 /** Groups whose clients fail move back as soon as the pair allows it. If something else has failed, they stay. */
@@ -59,27 +60,27 @@ export function moveBack(
   operations: readonly Operation[],
 ): Decision | null {
   const { fleet, machine, settings } = turn.input;
-  const { groups, halt, known } = progress;
+  const { groups, known } = progress;
   if (groups.length === 0) return null;
-  const giveUp = (why: string): Decision => turn.note(progress, { groups: [], halt: halt ?? why });
+  const giveUp = (halt: Message): Decision => turn.note(progress, { groups: [], halt });
   const group = groups.find((name) => !groupsOn(fleet, machine).includes(name));
   const isFailing = servicesOf(fleet, machine).some(
     (one) => groups.includes(one.name) && !isServed(one) && !one.isPlanned,
   );
   const isUrgent = isFailing && group !== undefined;
-  const running = operations.find(({ state }) => state === "running")?.message;
+  const running = verbatim(operations.find(({ state }) => state === "running")?.message);
   const fault = isUrgent ? undefined : turn.newFaults(known)[0]?.text;
-  if (fault && turn.hasHeld("fault", running === undefined, graceMs)) return giveUp(fault);
+  if (fault && turn.hasHeld("fault", !running, graceMs)) return giveUp(fault);
   const { protection } = pairsOf(fleet, machine)[0] ?? {};
   const unready =
-    fault ?? turn.unserved(progress) ?? (protection?.isProtected ? undefined : protection?.why[0]);
-  const obstacle = running ?? (isUrgent ? undefined : unready);
-  if (group === undefined && obstacle === undefined) return turn.enter(progress, "verify", { groups: [] });
-  const sending = obstacle === undefined ? turn.sendToPair("mscs.move", group) : null;
-  const isStuck = turn.hasHeld(`stuck ${group}`, obstacle === undefined && !(isUrgent && sending), graceMs);
-  const why = obstacle === undefined ? turn.lastFailure : ` ${withPeriod(obstacle)}`;
+    fault ?? turn.unserved(progress) ?? (protection?.isProtected ? null : verbatim(protection?.why[0]));
+  const obstacle = running ?? (isUrgent ? null : unready);
+  if (group === undefined && !obstacle) return turn.enter(progress, "verify", { groups: [] });
+  const sending = obstacle ? null : turn.sendToPair("mscs.move", group);
+  const isStuck = turn.hasHeld(`stuck ${group}`, !obstacle && !(isUrgent && sending), graceMs);
+  const why = obstacle ? say("obstacle", obstacle) : turn.lastFailure;
   if (isStuck || turn.isOverdue(progress, settings.healthTimeoutS * 1000))
-    return giveUp(`The move back to ${machine.name} did not finish.${why}`);
-  const isSlow = turn.hasHeld("slow", obstacle !== undefined, graceMs);
-  return noteOutage(turn, progress) ?? sending ?? waiting(`Moving its groups back.${isSlow ? why : ""}`);
+    return giveUp(paragraph(say("move-back-stuck", machine.name), why));
+  const isSlow = turn.hasHeld("slow", obstacle !== null, graceMs);
+  return noteOutage(turn, progress) ?? sending ?? waiting(paragraph(say("moving-back"), isSlow && why));
 }

@@ -1,5 +1,5 @@
 /** The report of a drill, and the rule for what it proves. */
-import { formatList, groupBy } from "../fleet/index.ts";
+import { defineMessages, formatList, groupBy, type Message, paragraph } from "../fleet/index.ts";
 import type { Measurement } from "./client-meter.ts";
 
 export interface DrillStep {
@@ -75,26 +75,26 @@ export function drilledServices(steps: readonly ReportedStep[], whole: readonly 
   });
 }
 
+const say = defineMessages({
+  passed: () => "The drill passed.",
+  failed: ({ node, message }: ReportedStep) => `The drill failed at ${node}. ${message}`,
+  canceled: (by: string) => `Canceled by ${by}.`,
+  "out-of-time": () => "The drill reached its end time.",
+  "machine-removed": () => "A machine was removed.",
+  "not-run": (nodes: string[]) => `Steps that did not run: ${formatList(nodes)}.`,
+});
+
 /** For a drill that has ended. */
 export function drillOutcome(
   steps: readonly ReportedStep[],
   canceledBy: string | null,
-): { verdict: DrillReport["verdict"]; summary: string } {
-  if (steps.every(({ state }) => state === "done"))
-    return { verdict: "passed", summary: "The drill passed." };
+): { verdict: DrillReport["verdict"]; summary: Message } {
+  if (steps.every(({ state }) => state === "done")) return { verdict: "passed", summary: say("passed") };
   const failed = steps.find(({ state }) => state === "failed" || state === "refused");
-  const left = new Set(
-    steps.filter(({ state }) => state === "pending" || state === "skipped").map(({ node }) => node),
-  );
-  const rest = left.size === 0 ? "" : ` Steps that did not run: ${formatList([...left])}.`;
-  if (failed)
-    return { verdict: "failed", summary: `The drill failed at ${failed.node}. ${failed.message}${rest}` };
-  const isLate = steps.some(({ state }) => state === "pending");
-  const why =
-    canceledBy !== null
-      ? `Canceled by ${canceledBy}.`
-      : isLate
-        ? "The drill reached its end time."
-        : "A machine was removed.";
-  return { verdict: "incomplete", summary: why + rest };
+  const left = steps.filter(({ state }) => state === "pending" || state === "skipped");
+  const rest = left.length > 0 && say("not-run", [...new Set(left.map(({ node }) => node))]);
+  if (failed) return { verdict: "failed", summary: paragraph(say("failed", failed), rest) };
+  const cause = left.some(({ state }) => state === "pending") ? "out-of-time" : "machine-removed";
+  const why = canceledBy === null ? say(cause) : say("canceled", canceledBy);
+  return { verdict: "incomplete", summary: paragraph(why, rest) };
 }

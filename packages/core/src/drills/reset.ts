@@ -1,11 +1,11 @@
 /** The phase of a drill that fences or crashes a machine. Only a new boot ID counts as a reset. */
-import { formatList, sentence, serviceList } from "../fleet/index.ts";
-import { duration } from "../format/format.ts";
+import { type Message, paragraph, render, verbatim } from "../fleet/index.ts";
 import type { FenceReport } from "../mscs/index.ts";
 import { groupsOn, pairsOf } from "../patching/fleet.ts";
 import type { Decision, Progress } from "../patching/progress.ts";
 import { blocked, graceMs, type Turn, waiting } from "../patching/turn.ts";
-import { gate, stalled } from "../patching/work.ts";
+import { gate, reasonToHalt } from "../patching/work.ts";
+import { say } from "./messages.ts";
 
 export interface ResetProgress extends Progress {
   peerBootId: string | null;
@@ -20,9 +20,11 @@ export interface ResetProgress extends Progress {
   fenceTest?: { failure: string | null };
 }
 
-interface ResetInput {
+export interface ResetInput {
   isHard: boolean;
+  /** The node resets itself, because its pair has no fencing. */
   isCrashed: boolean;
+  /** The other node's answer, while this one is being fenced. */
   fence: FenceReport | null;
 }
 
@@ -44,37 +46,25 @@ export function reset(turn: Turn, progress: ResetProgress, input: ResetInput): D
     return turn.note(progress, {
       isRebooted: true,
       newBootId: bootId,
-      notes: [...progress.notes, `${name} ${isCrashed ? "crashed" : "was fenced"}, and has a new boot ID.`],
+      notes: [say("reset", name, isCrashed)],
       ...(!isCrashed && { fenceTest: { failure: null } }),
     });
   if (turn.hasHeld("survived", hasRun && bootId === progress.bootId, graceMs))
     return isCrashed
-      ? stop(turn, progress, `${name} accepted the reset, but kept running.`)
-      : failTest(
-          turn,
-          progress,
-          `The fence device reported success, but ${name} kept running. It may switch another machine.`,
-        );
+      ? stop(turn, progress, say("survived-crash", name))
+      : failTest(turn, progress, say("survived-fence", name));
   if (progress.isRebooted && standing !== "unknown" && !progress.isFailingOver)
     return turn.enter(progress, role === "wlbs" ? "recover" : "return");
   // During an outage, the pause must not keep a running node from taking over.
-  if (
-    progress.halt !== null &&
-    !hasRun &&
-    standing === "out" &&
-    input.fence?.state !== "running" &&
-    turn.hasHeld("needed", true, servedMs)
-  )
-    return stop(turn, progress, progress.halt);
+  const isNeeded =
+    progress.halt !== null && !hasRun && standing === "out" && input.fence?.state !== "running";
+  if (turn.hasHeld("needed", isNeeded, servedMs))
+    return turn.enter(progress, "return", { isFailingOver: false });
   const limitMs = settings.healthTimeoutS * 1000;
   if (!turn.isOverdue(progress, limitMs))
-    return waiting(
-      hasRun ? `Waiting for ${name} to ${progress.isRebooted ? "rejoin" : "boot"}.` : `Fencing ${name}.`,
-    );
-  if (!hasRun) return failTest(turn, progress, `Fencing ${name} did not finish within ${duration(limitMs)}.`);
-  const why = progress.isRebooted
-    ? `${name} has booted, but did not rejoin within ${duration(limitMs)}. See bulkhead nodes logs ${name}.`
-    : `${name} did not come back within ${duration(limitMs)}. Check that it is powered on, and that bulkhead-agent starts at boot.`;
+    return waiting(hasRun ? say("awaiting-node", name, progress.isRebooted) : say("fencing", name));
+  if (!hasRun) return failTest(turn, progress, say("fence-overdue", name, limitMs));
+  const why = say(progress.isRebooted ? "rejoin-overdue" : "boot-overdue", name, limitMs);
   return role === "wlbs" ? turn.leave(progress, why) : stop(turn, progress, why);
 }
 
@@ -86,47 +76,36 @@ function start(turn: Turn, progress: ResetProgress, { isHard, isCrashed, fence }
   const isSilent = isCrashed ? bootId === null : fence === null;
   const isAccepted = watch.reply?.outcome === "accepted";
   if (mayBeSent && isSilent && !isAccepted && progress.halt === null && !turn.isOverdue(progress, graceMs))
-    return waiting("Waiting for the nodes to answer.");
+    return waiting(say("awaiting-answers"));
   // A machine can go down before its answer is sent.
   const hasBegun = isCrashed ? mayBeSent && bootId !== progress.bootId : fence && fence.state !== "absent";
   if (isAccepted || hasBegun) return turn.enter(progress, "reboot", { isUnderway: true });
   if (isCanceled) return turn.enter(progress, "return", { isCanceled, isFailingOver: false });
-  const hazard =
-    bootId === progress.bootId ? turn.hazard(progress) : `${name} went down before the drill reset it.`;
+  const hazard = bootId === progress.bootId ? turn.hazard(progress) : say("down-early", name);
   const obstacle = hazard !== null ? blocked(hazard) : isHard ? null : gate(turn, progress);
-  const next = obstacle ?? turn.send(isCrashed ? "drill.crash" : "drill.fence") ?? waiting("Resetting.");
-  const halt = progress.halt ?? turn.refusal ?? stalled(turn, next);
-  return halt === null ? next : stop(turn, progress, halt);
+  const next = obstacle ?? turn.send(isCrashed ? "drill.crash" : "drill.fence") ?? waiting(say("resetting"));
+  const halt = reasonToHalt(turn, progress, next);
+  return halt === null ? next : turn.enter(progress, "return", { halt, isFailingOver: false });
 }
 
 function followFencing(turn: Turn, progress: ResetProgress, fence: FenceReport | null): Decision | null {
   if (progress.isFenced) return null;
   const { fleet, machine } = turn.input;
-  const {
-    name,
-    peers: [peer = ""],
-  } = machine;
-  const error = fence?.error ? `: ${fence.error}` : "";
-  if (fence?.state === "failed")
-    return failTest(turn, progress, sentence(`Pacemaker could not fence ${name}${error}`));
+  const [name, peer = ""] = [machine.name, ...machine.peers];
+  if (fence?.state === "failed") return failTest(turn, progress, say("fence-failed", name, fence));
   if (fence?.state === "done") {
-    const failed = formatList(fence.failedDevices);
-    const halt = failed ? sentence(`Only a fallback fenced ${name}, because ${failed} failed${error}`) : null;
-    return turn.note(progress, { isFenced: true, halt: progress.halt ?? halt });
+    const halt = fence.failedDevices.length > 0 ? say("fence-fallback", name, fence) : null;
+    return turn.note(progress, { isFenced: true, halt });
   }
   const bootId = fleet.machine(peer)?.bootId ?? null;
   const seen = pairsOf(fleet, machine)[0]?.view?.nodes.find((node) => node.name === peer)?.state;
   // A node that has just booted also sees its peer as lost, and may reach the controller first.
   const isLost = machine.bootId === progress.bootId && (seen === "unclean" || seen === "down");
   if (isLost || (bootId !== null && bootId !== progress.peerBootId))
-    return failTest(
-      turn,
-      progress,
-      `${peer} went down while it was fencing ${name}. Their fence devices may be swapped.`,
-    );
+    return failTest(turn, progress, say("fence-swapped", name, peer));
   // The wait lets the boot ID of a node that has just reconnected arrive.
   return turn.hasHeld("forgotten", fence?.state === "absent", graceMs)
-    ? stop(turn, progress, `The result of the fence test is unknown, because the agent on ${peer} restarted.`)
+    ? stop(turn, progress, say("fence-forgotten", peer))
     : null;
 }
 
@@ -136,32 +115,27 @@ function followFailover(turn: Turn, progress: ResetProgress): Decision | null {
   const fault =
     turn.unserved(progress) ?? turn.newFaults(progress.known).find(({ isOutage }) => isOutage)?.text;
   if (turn.hasHeld("served", bootId !== progress.bootId && fault === undefined, servedMs))
-    return turn.note(progress, {
-      isFailingOver: false,
-      notes: [...progress.notes, ...takeoverNotes(turn, progress)],
-    });
+    return turn.note(progress, { isFailingOver: false, notes: takeoverNotes(turn, progress) });
   if (fault === undefined || !turn.isOverdue(progress, failoverLimitMs)) return null;
-  const halt =
-    progress.halt ?? `Clients were not served ${duration(failoverLimitMs)} after ${name} was reset. ${fault}`;
+  const halt = paragraph(say("failover-overdue", name, failoverLimitMs), fault);
   return turn.note(progress, { isFailingOver: false, halt });
 }
 
-export function takeoverNotes({ input: { fleet, machine } }: Turn, { groups }: ResetProgress): string[] {
+export function takeoverNotes({ input: { fleet, machine } }: Turn, { groups }: ResetProgress): Message[] {
   const kept = groups.filter((group) => groupsOn(fleet, machine).includes(group));
   const moved = groups.filter((group) => !kept.includes(group));
   return [
-    ...(moved.length > 0
-      ? [`${machine.peers[0]} took over ${serviceList(machine.clusters.join(), moved)}.`]
-      : []),
-    ...(kept.length > 0 ? [`It was back so soon that ${formatList(kept)} restarted on it.`] : []),
+    ...(moved.length > 0 ? [say("peer-took-over", machine, moved)] : []),
+    ...(kept.length > 0 ? [say("back-early", kept)] : []),
   ];
 }
 
-function failTest(turn: Turn, progress: ResetProgress, failure: string): Decision {
-  return stop(turn, { ...progress, fenceTest: { failure } }, failure);
+function failTest(turn: Turn, progress: ResetProgress, failure: Message): Decision {
+  return stop(turn, { ...progress, fenceTest: { failure: render(failure) } }, failure);
 }
 
-function stop(turn: Turn, progress: ResetProgress, why: string): Decision {
-  const halt = [...new Set([why, progress.halt ?? why])].join(" ");
-  return turn.enter(progress, "return", { halt, isFailingOver: false });
+/** `why` comes before an earlier halt, which is usually its effect. */
+function stop(turn: Turn, progress: ResetProgress, why: Message): Decision {
+  const halt = paragraph(why, verbatim(progress.halt));
+  return turn.enter<ResetProgress>({ ...progress, halt: null }, "return", { halt, isFailingOver: false });
 }

@@ -43,6 +43,7 @@ export * from "./text/log-line.ts";
 export * from "./text/lookalikes.ts";
 export * from "./text/masked-url.ts";
 export * from "./text/message.ts";
+export * from "./text/paragraph.ts";
 export * from "./text/phrases.ts";
 export * from "./text/program-output.ts";
 export * from "./text/shell-word.ts";

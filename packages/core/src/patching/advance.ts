@@ -1,6 +1,6 @@
 /** Decides the next thing that a patch run does with one machine. The controller calls it repeatedly, and carries out the decision. */
-import { serviceSentence } from "../services/index.ts";
 import { giveBack, noteFailingClients, recover, verify, withdraw } from "./bring-back.ts";
+import { say } from "./messages.ts";
 import { type Decision, emptyWatch, type Phase, type Progress, type Watch } from "./progress.ts";
 import { check, drain } from "./take-out.ts";
 import { outageMs, Turn, type TurnInput } from "./turn.ts";
@@ -55,10 +55,7 @@ export function noteOutage(turn: Turn, progress: Progress): Decision | null {
     ({ id, tier, state }) => tier === "wlbs" && state === "off" && progress.served.includes(id),
   );
   // The first text names the cause. A later one may only describe the recovery, such as a move back.
-  turn.outage ??= turn.firstText(
-    "outage",
-    fault?.text ?? (stopped ? serviceSentence(stopped) : null),
-    outageMs,
-  );
+  const symptom = fault?.text ?? (stopped ? say("service", stopped) : null);
+  turn.outage ??= turn.firstText("outage", symptom, outageMs);
   return turn.outage === null ? null : turn.note(progress, { halt: turn.outage });
 }

@@ -1,13 +1,16 @@
 /** What is wrong with the fleet's services and pairs, in a form that can be compared with an earlier moment. */
-import { isServed, type Service, serviceSentence } from "../services/index.ts";
+
+import type { Message } from "../fleet/index.ts";
+import { isServed, type Service } from "../services/index.ts";
 import { type Machine, type PairState, type PatchFleet, servicesOf } from "./fleet.ts";
+import { say } from "./messages.ts";
 import type { Progress } from "./progress.ts";
 
 export interface Fault {
   /** Stored with the run, so its format must not change. */
   key: string;
   cluster: string;
-  text: string;
+  text: Message;
   /** Clients are failing. */
   isOutage: boolean;
 }
@@ -37,17 +40,17 @@ function serviceFaults(service: Service): Fault[] {
     ...(affectsClients || (state === "unknown" && cause !== "unchecked") ? ["unknown"] : []),
   ];
   if (isPlanned) return [];
-  const text = serviceSentence(service);
+  const text = say("service", service);
   return levels.map((level) => ({ key: `${level} ${id}`, cluster, text, isOutage: level !== "unknown" }));
 }
 
 function nodeFaults({ id, cluster, nodes }: Service, taken: PatchFleet["taken"]): Fault[] {
   return nodes
     .filter(({ node, health }) => ["fails", "lost", "silent"].includes(health) && !taken.has(node))
-    .map(({ node, detail }) => ({
-      key: `node ${id} ${node}`,
+    .map((one) => ({
+      key: `node ${id} ${one.node}`,
       cluster,
-      text: `${node} cannot serve ${id} (${detail}).`,
+      text: say("cannot-serve", id, one),
       isOutage: false,
     }));
 }
@@ -58,9 +61,5 @@ function protectionFaults(pair: PairState, taken: PatchFleet["taken"]): Fault[] 
   const isPlanned =
     members.some((node) => taken.has(node)) || view?.isMaintenance || view?.nodes.some(({ pause }) => pause);
   if (protection.isProtected || isPlanned) return [];
-  return [{ key: `pair ${name}`, cluster: name, text: unprotectedText(pair), isOutage: false }];
-}
-
-export function unprotectedText({ name, protection }: PairState): string {
-  return `Pair ${name} is not protected: ${protection.why[0]?.replace(/\.$/, "")}.`;
+  return [{ key: `pair ${name}`, cluster: name, text: say("unprotected", pair), isOutage: false }];
 }

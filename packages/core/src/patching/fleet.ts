@@ -1,6 +1,6 @@
 /** The live state on which a patch run decides, and how a machine's part of it follows from its reports. */
 
-import { groupBy } from "../fleet/index.ts";
+import { defineMessages, groupBy, type Message, verbatim } from "../fleet/index.ts";
 import {
   type ClusterView,
   drainProgress,
@@ -26,8 +26,8 @@ export interface MachineState {
   standing: Standing;
   /** What a draining host is waiting for. */
   openConnections: number;
-  /** Why the machine could not serve if it were in service, as sentences by a stable key. */
-  defects: Record<string, string>;
+  /** Why the machine could not serve if it were in service, by a stable key. */
+  defects: Record<string, Message>;
 }
 
 export interface Machine extends MachineState {
@@ -47,8 +47,8 @@ export interface Machine extends MachineState {
   hasForeignPair: boolean;
   /** The virtual IPs of its running keepalived that no cluster serves. `partners`: the other machines that are configured for one. */
   keepalived: { address: string; isHeld: boolean; partners: string[] }[];
-  /** An eviction, rebuild or switch from keepalived that involves it now, such as "the rebuild of db-1". */
-  operation: string | null;
+  /** An eviction, rebuild or switch from keepalived that involves it now. */
+  operation: { verb: "evict" | "rebuild"; node: string } | { verb: "switch" } | null;
 }
 
 export interface PairState {
@@ -74,11 +74,17 @@ export interface PatchFleet {
   machine(name: string): Machine | null;
 }
 
-export const unknownState: MachineState = {
-  standing: "unknown",
-  openConnections: 0,
-  defects: {},
-};
+export const defect = defineMessages({
+  "rule-fails": (node: string, id: string, detail: string | null) =>
+    `${node} does not serve ${id}: ${detail}.`,
+  "setup-gap": (gap: Parameters<typeof gapText>[0]) => `${gapText(gap)}.`,
+  "check-failed": (node: string, error: string) =>
+    `${node} cannot check the prerequisites of its groups: ${error}.`,
+  "qnetd-stopped": (node: string) => `corosync-qnetd is not running on ${node}.`,
+  "keepalived-stopped": (node: string) => `keepalived is not running on ${node}.`,
+});
+
+export const unknownState: MachineState = { standing: "unknown", openConnections: 0, defects: {} };
 
 const hostStandings: Record<HostState, Standing> = {
   converged: "serving",
@@ -93,11 +99,11 @@ export function hostState(policy: Pick<WlbsPolicy, "cluster" | "rules">, host: H
   if (!status || !host.isFresh) return unknownState;
   // A stopped host keeps checking its servers, so it can be judged as if it were started.
   const started: HostEvidence = { ...host, status: { ...status, state: "converged", leaseAlive: true } };
-  const defects = policy.rules.flatMap((rule): [string, string][] => {
+  const defects = policy.rules.flatMap((rule): [string, Message][] => {
     const { health, detail } = judgeHost(rule, started);
     const { id } = ruleIdentity(policy, rule);
     if (health === "works" || health === "off") return [];
-    return [[id, `${host.node} does not serve ${id}: ${detail}.`]];
+    return [[id, defect("rule-fails", host.node, id, detail)]];
   });
   return {
     standing: hostStandings[status.state],
@@ -119,15 +125,10 @@ export function pairNodeState(
   );
   // A further missing program has the same key, and counts as a new defect.
   const defects = [...groupBy(faults, ({ key, about = "" }) => `${key} ${about}`)].flatMap(([key, gaps]) =>
-    gaps.map((gap, at): [string, string] => [`${key} ${at}`, `${gapText(gap)}.`]),
+    gaps.map((gap, at): [string, Message] => [`${key} ${at}`, defect("setup-gap", gap)]),
   );
-  if (report.error !== undefined)
-    defects.push(["readiness", `${node} cannot check the prerequisites of its groups: ${report.error}.`]);
-  return {
-    standing: pairNodeStanding(view, node),
-    openConnections: 0,
-    defects: Object.fromEntries(defects),
-  };
+  if (report.error !== undefined) defects.push(["readiness", defect("check-failed", node, report.error)]);
+  return { standing: pairNodeStanding(view, node), openConnections: 0, defects: Object.fromEntries(defects) };
 }
 
 function pairNodeStanding(view: ClusterView, node: string): Standing {
@@ -141,7 +142,7 @@ function pairNodeStanding(view: ClusterView, node: string): Standing {
 }
 
 export function witnessState(node: string, isRunning: boolean): MachineState {
-  const defects = isRunning ? {} : { qnetd: `corosync-qnetd is not running on ${node}.` };
+  const defects = isRunning ? {} : { qnetd: defect("qnetd-stopped", node) };
   return { standing: "serving", openConnections: 0, defects };
 }
 
@@ -168,11 +169,11 @@ export function lossesOf(
   fleet: PatchFleet,
   machine: Machine,
   { groups, isFailover = false }: { groups: readonly string[]; isFailover?: boolean },
-): string[] {
+): Message[] {
   return pairsOf(fleet, machine)
     .flatMap(({ losses = [] }) => losses)
     .filter(({ group, lostIn }) => groups.includes(group) && (isFailover || lostIn === "move"))
-    .map(({ message }) => message);
+    .map(({ message }) => verbatim(message));
 }
 
 /** The command with which an admin returns a drained machine to service. */

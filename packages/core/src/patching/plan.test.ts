@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from "vitest";
+import { render } from "../fleet/index.ts";
 import type { Machine, PatchFleet } from "./fleet.ts";
 import { refuseTaking } from "./obstacles.ts";
 import { type OtherRun, planPatch } from "./plan.ts";
@@ -144,11 +145,11 @@ describe("a run", () => {
 
   it("says why it stopped, and how to continue", () => {
     expect(
-      runSummary({ ...run, steps: [step("a", "done"), step("b", "failed"), step("c", "pending")] }),
+      render(runSummary({ ...run, steps: [step("a", "done"), step("b", "failed"), step("c", "pending")] })!),
     ).toBe(
       "Halted at b. It failed. Done: a. Not started: c. To continue after that, run bulkhead patch b c --reboot always",
     );
-    expect(runSummary(run)).toContain("The run reached its end time, 2026-12-26 23:00 UTC.");
+    expect(render(runSummary(run)!)).toContain("The run reached its end time, 2026-12-26 23:00 UTC.");
   });
 
   it("shows absolute times", () => {
@@ -168,7 +169,7 @@ describe("the safety check", () => {
   });
 
   it.each(["machine", "agent"] as const)("interrupts no %s during a rebuild", (disruption) => {
-    const machine = { ...model.machine("db-1"), operation: "the rebuild of db-2" };
+    const machine = { ...model.machine("db-1"), operation: { verb: "rebuild", node: "db-2" } as const };
     expect(refuseTaking(model.fleet(), machine, disruption)?.message).toBe(
       "db-1 must wait for the rebuild of db-2",
     );

@@ -1,7 +1,17 @@
 /** The plan of a patch run: which machines, in which order, what happens to each, and what speaks against it. */
 
 import { cureBy } from "../fixes/fix.ts";
-import { createRefusal, formatList, type Refusal, type RefusalText, serviceList } from "../fleet/index.ts";
+import {
+  createRefusal,
+  defineMessages,
+  formatList,
+  type Message,
+  paragraph,
+  type Refusal,
+  type RefusalText,
+  render,
+  serviceList,
+} from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
 import { reindexText } from "../mscs/index.ts";
 import { canDrain, groupsOn, lossesOf, type Machine, type PatchFleet, pairsOf } from "./fleet.ts";
@@ -16,7 +26,7 @@ import {
   scriptDirectory,
   zonedTime,
 } from "./request.ts";
-import { refuseChanged } from "./selection.ts";
+import { changeSince } from "./selection.ts";
 
 interface PlannedMachine extends Pick<Machine, "name" | "role" | "clusters"> {
   /** What happens to the machine and its clients, as sentences. */
@@ -48,6 +58,75 @@ export interface PlanFacts {
   others: readonly OtherRun[];
   now: number;
 }
+
+const clockText = (now: number): string => `The controller's clock shows ${zonedTime(now, "UTC")}.`;
+
+const say = defineMessages({
+  "no-machine": () => ({
+    message: "There is no machine to patch",
+    reason: "No cluster or pair is deployed.",
+    cure: "Deploy a fleet file, or name a node.",
+  }),
+  "wide-maintenance": () => ({
+    message: "Maintenance is for one machine, and starts now",
+    reason: "The work on the machine is left to you.",
+    cure: "Name a single node, and no start time.",
+  }),
+  "script-mismatch": () => ({
+    message: "The update and the script do not match",
+    reason: 'The update "script" needs the name of a script, and other updates take none.',
+    cure: "Set both or neither.",
+  }),
+  "no-work": () => ({
+    message: "The run would do nothing",
+    reason: "It has neither an update nor a reboot.",
+    cure: "Choose at least one of them.",
+  }),
+  "start-passed": (now: number) => ({
+    message: "The start time has passed",
+    reason: clockText(now),
+    cure: "Choose a later one.",
+  }),
+  "end-too-early": (now: number) => ({
+    message: "The end time is not after the start",
+    reason: clockText(now),
+    cure: "Choose a later end time.",
+  }),
+  "too-far": () => ({
+    message: "The run is too far ahead or too long",
+    reason: "A run starts within 30 days, and lasts at most 30 days.",
+    cure: "Choose earlier times.",
+  }),
+  stale: (node: string, change: Message) =>
+    createRefusal("B-stale-plan", [["node", node]], {
+      message: `${node} has changed since the plan was shown`,
+      reason: render(change),
+      cure: "Review a new plan.",
+    }),
+  "old-agent": (node: string) =>
+    createRefusal("B-patch-node", [["node", node]], {
+      message: `The agent on ${node} is too old for patch runs`,
+      reason: "Agents before 0.3 cannot update or reboot their machine.",
+      ...cureBy("Update the agent first", { kind: "updateAgent", node }),
+    }),
+  busy: (node: string, other: OtherRun) =>
+    createRefusal("B-busy", [["node", node]], {
+      message: `${node} is already part of ${other.label}`,
+      reason: `That job may last until ${zonedTime(other.endAt, "UTC")}.`,
+      cure: "Wait for it to finish, or cancel it: bulkhead jobs",
+    }),
+  unassigned: () => "It is in no cluster, so nothing is drained.",
+  "already-out": () => "It is already out of service, and stays so.",
+  "host-drains": (timeoutS: number) =>
+    `Its clients go to the other hosts. Connections still open after ${duration(timeoutS * 1000)} are closed.`,
+  "nothing-moves": (pairs: string[]) =>
+    `No group moves, but ${pairs.length > 1 ? `the pairs ${formatList(pairs)} are` : "the pair is"} not protected meanwhile.`,
+  "groups-move": (pair: string, groups: string[], peer: string) =>
+    `${serviceList(pair, groups)} ${groups.length > 1 ? "move" : "moves"} to ${peer}: open connections close, and new ones wait.`,
+  pooled: (services: string[]) => `The clients of ${formatList(services)} stay connected to PgBouncer.`,
+  unprotected: () => "The pair is not protected meanwhile.",
+  reindex: (node: string) => reindexText(node),
+});
 
 /** Clocks differ, and an admin needs time to read the plan. */
 const startSlackMs = 5 * 60_000;
@@ -81,14 +160,17 @@ export function planPatch(request: PatchRequest, facts: PlanFacts): PatchPlan {
   const endAt = request.endAt ?? Math.ceil((startAt + defaultDurationMs(machines.length)) / 60_000) * 60_000;
   const overlapping = others.filter((run) => run.startAt < endAt && startAt < run.endAt);
   const refusals = machines.flatMap((machine): Refusal[] => {
-    const lasting =
-      refuseChanged(request, machine) ?? refuseAgent(request, machine) ?? refuseOverlap(overlapping, machine);
-    if (lasting) return [lasting];
+    const reviewed = request.reviewed?.find(({ name }) => name === machine.name);
+    const change = reviewed && changeSince(reviewed, machine);
+    if (change) return [render(say("stale", machine.name, change))];
+    const other = overlapping.find((run) => run.machines.includes(machine.name));
+    const lasting = refuseAgent(request, machine) ?? (other && say("busy", machine.name, other));
+    if (lasting) return [render(lasting)];
     const unsafe = refuseTaking(fleet, machine, disruptionOf(request));
     // The fleet may have recovered by the time a scheduled run starts.
     return unsafe ? [{ ...unsafe, severity: startAt > now ? "warn" : "error" }] : [];
   });
-  const invalid = invalidRequest({ ...request, endAt }, machines.length, now);
+  const mistake = invalidRequest({ ...request, endAt }, machines.length, now);
   return {
     request: {
       ...request,
@@ -98,7 +180,7 @@ export function planPatch(request: PatchRequest, facts: PlanFacts): PatchPlan {
     },
     work: workText(request),
     machines: plannedMachines(fleet, machines, request),
-    refusals: invalid ? [createRefusal("B-patch-request", [], invalid)] : refusals,
+    refusals: mistake ? [createRefusal("B-patch-request", [], render(mistake))] : refusals,
   };
 }
 
@@ -106,70 +188,20 @@ function invalidRequest(
   { startAt, endAt, update, script, reboot }: PatchPlan["request"],
   machines: number,
   now: number,
-): RefusalText | null {
+): Message<RefusalText> | null {
   const start = Math.max(startAt ?? now, now);
-  const clock = `The controller's clock shows ${zonedTime(now, "UTC")}.`;
-  const checks: [isInvalid: boolean, message: string, reason: string, cure: string][] = [
-    [
-      machines === 0,
-      "There is no machine to patch",
-      "No cluster or pair is deployed.",
-      "Deploy a fleet file, or name a node.",
-    ],
-    [
-      update === "manual" && (machines > 1 || startAt !== null),
-      "Maintenance is for one machine, and starts now",
-      "The work on the machine is left to you.",
-      "Name a single node, and no start time.",
-    ],
-    [
-      (update === "script") !== (script !== null),
-      "The update and the script do not match",
-      'The update "script" needs the name of a script, and other updates take none.',
-      "Set both or neither.",
-    ],
-    [
-      update === "none" && reboot === "never",
-      "The run would do nothing",
-      "It has neither an update nor a reboot.",
-      "Choose at least one of them.",
-    ],
-    [
-      startAt !== null && startAt < now - startSlackMs,
-      "The start time has passed",
-      clock,
-      "Choose a later one.",
-    ],
-    [endAt <= start, "The end time is not after the start", clock, "Choose a later end time."],
-    [
-      start - now > horizonMs || endAt - start > horizonMs + 60_000,
-      "The run is too far ahead or too long",
-      "A run starts within 30 days, and lasts at most 30 days.",
-      "Choose earlier times.",
-    ],
-  ];
-  const [, message, reason = "", cure = ""] = checks.find(([isInvalid]) => isInvalid) ?? [];
-  return message === undefined ? null : { message, reason, cure };
+  if (machines === 0) return say("no-machine");
+  if (update === "manual" && (machines > 1 || startAt !== null)) return say("wide-maintenance");
+  if ((update === "script") !== (script !== null)) return say("script-mismatch");
+  if (update === "none" && reboot === "never") return say("no-work");
+  if (startAt !== null && startAt < now - startSlackMs) return say("start-passed", now);
+  if (endAt <= start) return say("end-too-early", now);
+  return start - now > horizonMs || endAt - start > horizonMs + 60_000 ? say("too-far") : null;
 }
 
 /** Maintenance uses only commands that every agent has. */
-export function refuseAgent({ update }: PatchSettings, { name, canPatch }: Machine): Refusal | null {
-  if (canPatch || update === "manual") return null;
-  return createRefusal("B-patch-node", [["node", name]], {
-    message: `The agent on ${name} is too old for patch runs`,
-    reason: "Agents before 0.3 cannot update or reboot their machine.",
-    ...cureBy("Update the agent first", { kind: "updateAgent", node: name }),
-  });
-}
-
-function refuseOverlap(others: readonly OtherRun[], { name }: Machine): Refusal | null {
-  const other = others.find(({ machines }) => machines.includes(name));
-  if (!other) return null;
-  return createRefusal("B-busy", [["node", name]], {
-    message: `${name} is already part of ${other.label}`,
-    reason: `That job may last until ${zonedTime(other.endAt, "UTC")}.`,
-    cure: "Wait for it to finish, or cancel it: bulkhead jobs",
-  });
+export function refuseAgent({ update }: PatchSettings, { name, canPatch }: Machine): Message<Refusal> | null {
+  return canPatch || update === "manual" ? null : say("old-agent", name);
 }
 
 export function workText({ update, script, reboot }: PatchSettings): string {
@@ -193,34 +225,29 @@ function plannedMachines(fleet: PatchFleet, order: Machine[], settings: PatchSet
     const groups = [...first, machine].flatMap((node) => groupsOn(fleet, node));
     const keepalived = keepalivedEffect(fleet, machine);
     const isIdle = role === null || (role === "wlbs" && machine.standing !== "serving");
-    const own = keepalived !== null && isIdle ? null : effectText(fleet, machine, { groups, settings });
-    return { name, role, clusters, effect: [own, keepalived].join(" ").trim() };
+    const own = keepalived !== null && isIdle ? null : effectOf(fleet, machine, { groups, settings });
+    return { name, role, clusters, effect: render(paragraph(own, keepalived)) };
   });
 }
 
-function effectText(
+function effectOf(
   fleet: PatchFleet,
   machine: Machine,
   { groups, settings }: { groups: string[]; settings: PatchSettings },
-): string {
+): Message {
   const { name, role, standing, clusters } = machine;
-  if (role === null) return "It is in no cluster, so nothing is drained.";
-  if (canDrain(machine) && ["out", "suspended", "draining"].includes(standing))
-    return "It is already out of service, and stays so.";
-  if (role === "wlbs")
-    return `Its clients go to the other hosts. Connections still open after ${duration(settings.drainTimeoutS * 1000)} are closed.`;
-  const pairs = clusters.length > 1 ? `the pairs ${formatList(clusters)} are` : "the pair is";
-  const unprotected = `${pairs} not protected meanwhile.`;
-  if (role === "witness") return `No group moves, but ${unprotected}`;
-  const peer = pairsOf(fleet, machine)[0]?.nodes.find((node) => node.name !== name)?.name;
-  if (groups.length === 0) return `No group moves, but ${unprotected}`;
-  const move = groups.length > 1 ? "move" : "moves";
+  if (role === null) return say("unassigned");
+  if (canDrain(machine) && ["out", "suspended", "draining"].includes(standing)) return say("already-out");
+  if (role === "wlbs") return say("host-drains", settings.drainTimeoutS);
+  if (role === "witness" || groups.length === 0) return say("nothing-moves", clusters);
+  const [pair] = pairsOf(fleet, machine);
+  const peer = pair?.nodes.find((node) => node.name !== name)?.name ?? "";
   const pooled = new Set(groups.flatMap((group) => fleet.pooledUsers?.(`${clusters[0]}/${group}`) ?? []));
-  return [
-    `${serviceList(clusters.join(), groups)} ${move} to ${peer}: open connections close, and new ones wait.`,
-    ...(pooled.size > 0 ? [`The clients of ${formatList([...pooled])} stay connected to PgBouncer.`] : []),
-    "The pair is not protected meanwhile.",
+  return paragraph(
+    say("groups-move", clusters.join(), groups, peer),
+    pooled.size > 0 && say("pooled", [...pooled]),
+    say("unprotected"),
     ...lossesOf(fleet, machine, { groups }),
-    ...(pairsOf(fleet, machine)[0]?.protection.awaitsUpgrade === name ? [reindexText(peer ?? "")] : []),
-  ].join(" ");
+    pair?.protection.awaitsUpgrade === name && say("reindex", peer),
+  );
 }

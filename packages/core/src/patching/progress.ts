@@ -1,5 +1,6 @@
 /** The state of one machine in a patch run, and what the run can do next. `advance.ts` has the transitions. */
 import type { Depth } from "../evidence/index.ts";
+import type { Message } from "../fleet/index.ts";
 import type { Standing } from "./fleet.ts";
 
 /** `manual` replaces `update` and `reboot` in maintenance. `recover` waits for health before the return, and `verify` after it. `withdraw` takes a host out again whose clients fail. */
@@ -70,7 +71,7 @@ export interface Reply {
   group?: string | undefined;
   at: number;
   outcome: "accepted" | "refused" | "failed";
-  message: string;
+  message: Message;
 }
 
 /** What this controller has seen during the phase. It is not stored. */
@@ -83,7 +84,7 @@ export interface Watch {
   /** The last observation that a decision asked for, once it has ended. */
   observation: Observation | null;
   /** The first symptom of an outage that halts the run. It outlasts the outage and the phase. */
-  outage: string | null;
+  outage: Message | null;
 }
 
 /** The machine and its partners have read their state again, and their reports are in. */
@@ -99,21 +100,21 @@ interface Observation {
 export interface Streak {
   since: number;
   /** The condition as it was first described. */
-  text: string;
+  text?: Message | undefined;
 }
 
 export const emptyWatch: Watch = { reply: null, report: null, streaks: {}, observation: null, outage: null };
 
 export type Decision =
   /** `observe` asks for an `Observation`, unless one is in progress. */
-  | { kind: "wait"; text: string; isBlocked: boolean; observe?: Depth }
+  | { kind: "wait"; text: Message; isBlocked: boolean; observe?: Depth }
   | { kind: "send"; action: Action; group?: string }
   | { kind: "store"; progress: Progress }
   /** `pending` gives up the cluster's lock, to continue later or never. `isLeftOut`: the run leaves the machine out of service. */
   | {
       kind: "end";
       state: "done" | "failed" | "refused" | "canceled" | "pending";
-      message: string;
+      message: Message;
       isLeftOut: boolean;
     };
 

@@ -1,5 +1,5 @@
 /** Decisions about a patch run as a whole: when it takes the next machine, and what it reports at the end. */
-import { formatList } from "../fleet/index.ts";
+import { defineMessages, formatList, type Message, paragraph, verbatim } from "../fleet/index.ts";
 import { nodeTarget, type PatchSettings, patchCommand, zonedTime } from "./request.ts";
 
 export interface RunState {
@@ -11,7 +11,22 @@ export interface RunState {
   steps: readonly { name: string; state: string; message: string | null; isIncomplete?: boolean }[];
 }
 
-export type RunVerdict = { kind: "go" | "over" } | { kind: "wait"; text: string };
+export type RunVerdict = { kind: "go" | "over" } | { kind: "wait"; text: Message };
+
+const say = defineMessages({
+  paused: (by: string) => `Paused by ${by}.`,
+  scheduled: (at: number) => `Scheduled for ${zonedTime(at, "UTC")}.`,
+  finished: () => "The run finished.",
+  canceled: (by: string) => `Canceled by ${by}.`,
+  "out-of-time": (at: number) => `The run reached its end time, ${zonedTime(at, "UTC")}.`,
+  halted: ({ name, message }: RunState["steps"][number]) => `Halted at ${name}. ${message}`,
+  done: (nodes: string[]) => `Done: ${formatList(nodes)}.`,
+  "old-code": (nodes: string[]) =>
+    `Old code may still run on ${formatList(nodes)}. Each machine's result says why.`,
+  "not-started": (nodes: string[]) => `Not started: ${formatList(nodes)}.`,
+  continue: (settings: PatchSettings, targets: string[], isHalted: boolean) =>
+    `To continue${isHalted ? " after that" : ""}, run ${patchCommand({ ...settings, targets, startAt: null, endAt: null })}`,
+});
 
 const hasHalted = ({ state }: { state: string }): boolean => state === "failed" || state === "refused";
 
@@ -19,48 +34,38 @@ const hasHalted = ({ state }: { state: string }): boolean => state === "failed" 
 export function runVerdict(run: RunState, now: number): RunVerdict {
   const { startAt, endAt, pausedBy, canceledBy, steps } = run;
   if (canceledBy !== null || steps.some(hasHalted) || now >= endAt) return { kind: "over" };
-  if (pausedBy !== null) return { kind: "wait", text: `Paused by ${pausedBy}.` };
-  return now < startAt
-    ? { kind: "wait", text: `Scheduled for ${zonedTime(startAt, "UTC")}.` }
-    : { kind: "go" };
+  if (pausedBy !== null) return { kind: "wait", text: say("paused", pausedBy) };
+  return now < startAt ? { kind: "wait", text: say("scheduled", startAt) } : { kind: "go" };
 }
 
 /** Why the run stopped early, and how to continue. Null if it finished. `clusters`: all names of clusters and pairs. */
 export function runSummary(
   { settings, endAt, canceledBy, steps }: RunState,
   clusters: readonly string[] = [],
-): string | null {
-  const open = steps.filter(({ state }) => state !== "done" && state !== "skipped");
-  const incomplete = steps
-    .filter((step) => step.state === "done" && step.isIncomplete)
-    .map(({ name }) => name);
-  const caveats =
-    incomplete.length === 0
-      ? []
-      : [`Old code may still run on ${formatList(incomplete)}. Each machine's result says why.`];
-  // Without a summary, the machines are reported as patched.
-  if (open.length === 0) return caveats[0] ? `The run finished. ${caveats[0]}` : null;
-  const halted = steps.find(hasHalted);
-  const stopped =
-    canceledBy === null
-      ? `The run reached its end time, ${zonedTime(endAt, "UTC")}.`
-      : `Canceled by ${canceledBy}.`;
-  if (settings.update === "manual")
-    return (
-      [...(canceledBy === null ? [] : [stopped]), ...open.flatMap(({ message }) => message ?? [])].join(
-        " ",
-      ) || stopped
-    );
-  const list = (label: string, state: string): string[] => {
-    const names = steps.filter((step) => step.state === state).map(({ name }) => name);
-    return names.length === 0 ? [] : [`${label}: ${formatList(names)}.`];
+): Message | null {
+  const list = (code: "done" | "old-code" | "not-started", some: RunState["steps"]): Message | null => {
+    const names = some.map(({ name }) => name);
+    return names.length === 0 ? null : say(code, names);
   };
+  const done = steps.filter(({ state }) => state === "done");
+  const open = steps.filter(({ state }) => state !== "done" && state !== "skipped");
+  const incomplete = done.filter(({ isIncomplete }) => isIncomplete);
+  // Without a summary, the machines are reported as patched.
+  if (open.length === 0)
+    return incomplete.length > 0 ? paragraph(say("finished"), list("old-code", incomplete)) : null;
+  const stopped = canceledBy === null ? say("out-of-time", endAt) : say("canceled", canceledBy);
+  if (settings.update === "manual") {
+    const results = open.flatMap(({ message }) => (message ? verbatim(message) : []));
+    return paragraph((canceledBy !== null || results.length === 0) && stopped, ...results);
+  }
+  const halted = steps.find(hasHalted);
+  const pending = steps.filter(({ state }) => state === "pending");
   const targets = open.map(({ name }) => nodeTarget(name, clusters));
-  return [
-    halted ? `Halted at ${halted.name}. ${halted.message}` : stopped,
-    ...list("Done", "done"),
-    ...caveats,
-    ...list("Not started", "pending"),
-    `To continue${halted ? " after that" : ""}, run ${patchCommand({ ...settings, targets, startAt: null, endAt: null })}`,
-  ].join(" ");
+  return paragraph(
+    halted ? say("halted", halted) : stopped,
+    list("done", done),
+    list("old-code", incomplete),
+    list("not-started", pending),
+    say("continue", settings, targets, halted !== undefined),
+  );
 }

@@ -1,5 +1,6 @@
 /** Which machines a request means, and whether they are still the ones that the admin reviewed. */
-import { createRefusal, findName, isSameJson, type Refusal } from "../fleet/index.ts";
+import { findName, isSameJson, type Message } from "../fleet/index.ts";
+import { say } from "./messages.ts";
 import { nodePrefix, type PatchRequest, type ReviewedMachine } from "./request.ts";
 
 /** A pair includes its witness. A name of both a cluster and a node means the cluster, except in maintenance and in a plan's request. */
@@ -25,23 +26,12 @@ export function selectMachines<T extends Pick<ReviewedMachine, "name" | "cluster
   return [...selected];
 }
 
-/** What has changed about the machine since the admin reviewed it, as a sentence. Null if nothing has. */
+/** What has changed about the machine since the admin reviewed it. Null if nothing has. */
 export function changeSince(
   reviewed: Omit<ReviewedMachine, "name">,
   machine: ReviewedMachine,
-): string | null {
-  if (machine.machineId !== reviewed.machineId) return `${machine.name} was replaced by another machine.`;
+): Message | null {
+  if (machine.machineId !== reviewed.machineId) return say("replaced", machine.name);
   const isSame = machine.role === reviewed.role && isSameJson(machine.clusters, reviewed.clusters);
-  return isSame ? null : `A deployment changed the role of ${machine.name}.`;
-}
-
-export function refuseChanged({ reviewed }: PatchRequest, machine: ReviewedMachine): Refusal | null {
-  const before = reviewed?.find(({ name }) => name === machine.name);
-  const reason = before && changeSince(before, machine);
-  if (!reason) return null;
-  return createRefusal("B-stale-plan", [["node", machine.name]], {
-    message: `${machine.name} has changed since the plan was shown`,
-    reason,
-    cure: "Review a new plan.",
-  });
+  return isSame ? null : say("reassigned", machine.name);
 }

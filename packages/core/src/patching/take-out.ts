@@ -1,29 +1,26 @@
 /** The first phases of a machine in a patch run: the last check, and the drain. */
-import { type Refusal, serviceList } from "../fleet/index.ts";
-import { duration, plural } from "../format/format.ts";
+import { type Message, paragraph, type RefusalText } from "../fleet/index.ts";
 import { baselineOf } from "./faults.ts";
 import { canDrain, groupsOn, servicesOf } from "./fleet.ts";
-import { disruptionOf, refuseTaking } from "./obstacles.ts";
+import { say } from "./messages.ts";
+import { disruptionOf, obstacleTo } from "./obstacles.ts";
 import { refuseAgent } from "./plan.ts";
 import type { Decision, Progress } from "./progress.ts";
-import { blocked, graceMs, outageMs, reconnectMs, type Turn, waiting } from "./turn.ts";
+import { blocked, ended, graceMs, outageMs, reconnectMs, type Turn, waiting } from "./turn.ts";
 
 /** `stricter` is a further reason not to take the machine now. */
-export function check(turn: Turn, stricter: Refusal | null = null): Decision {
+export function check(turn: Turn, stricter: Message<RefusalText> | null = null): Decision {
   const { fleet, machine, settings, known, now, watchedSince, isHeld } = turn.input;
-  const end = (state: "pending" | "refused", message: string): Decision => {
-    return { kind: "end", state, message, isLeftOut: false };
-  };
-  if (isHeld) return end("pending", "Not started.");
-  if (turn.refusal !== null) return end("refused", turn.refusal);
+  if (isHeld) return ended("pending", say("not-started"));
+  if (turn.refusal !== null) return ended("refused", turn.refusal);
   const refusal =
-    refuseAgent(settings, machine) ?? stricter ?? refuseTaking(fleet, machine, disruptionOf(settings));
+    refuseAgent(settings, machine) ?? stricter ?? obstacleTo(fleet, machine, disruptionOf(settings));
   const worse = known && turn.newFaults(known)[0]?.text;
   const obstacle = refusal
-    ? `${refusal.message}. ${refusal.reason} ${refusal.cure}`
-    : worse && `The fleet is worse than before the run. ${worse}`;
+    ? paragraph(say("unsafe", refusal), say("cure", refusal))
+    : worse && paragraph(say("worse"), worse);
   const next = obstacle ? blocked(obstacle) : settings.update === "manual" ? null : turn.send("patch.check");
-  if (next?.kind === "wait" && now - watchedSince >= reconnectMs) return end("refused", next.text);
+  if (next?.kind === "wait" && now - watchedSince >= reconnectMs) return ended("refused", next.text);
   return next ?? { kind: "store", progress: firstProgress(turn) };
 }
 
@@ -50,14 +47,14 @@ function firstProgress({ input: { fleet, machine, now } }: Turn): Progress {
 /** Nothing has changed on the machine yet, so every halt returns it at once. */
 export function drain(turn: Turn, progress: Progress): Decision {
   const { machine, settings, isCanceled } = turn.input;
-  const giveUp = (halt: string): Decision => turn.enter(progress, "return", { halt });
-  if (progress.halt !== null) return giveUp(progress.halt);
+  const giveUp = (halt: Message): Decision => turn.enter(progress, "return", { halt });
+  if (progress.halt !== null) return turn.enter(progress, "return");
   if (isCanceled) return turn.enter(progress, "return", { isCanceled });
   if (turn.refusal !== null) return giveUp(turn.refusal);
   const hazard = turn.hazard(progress);
   if (hazard !== null && turn.hasHeld("hazard", true, graceMs)) return giveUp(hazard);
   if (turn.hasHeld("needed", isOnlyHostLeft(turn, progress), outageMs))
-    return giveUp(hazard ?? `No other host of ${machine.clusters[0]} is serving.`);
+    return giveUp(hazard ?? say("only-host", machine));
   const pending = drainStep(turn, progress);
   const obstacle = hazard ?? turn.unserved(progress);
   // The probes of a host can change when it gives up its virtual IPs.
@@ -68,10 +65,10 @@ export function drain(turn: Turn, progress: Progress): Decision {
   }
   const why = obstacle ?? turn.unconfirmed;
   const next = pending ?? (why === null ? null : waiting(why));
-  if (next === null) return waiting("Drained. Checking the other machines.");
+  if (next === null) return waiting(say("drained"));
   const limitMs = settings.drainTimeoutS * 1000;
   if (next.kind === "wait" && turn.isOverdue(progress, limitMs + reconnectMs))
-    return giveUp(`${machine.name} was not drained within ${duration(limitMs)}. ${next.text}`);
+    return giveUp(paragraph(say("drain-overdue", machine.name, limitMs), next.text));
   return next;
 }
 
@@ -90,26 +87,22 @@ function isOnlyHostLeft(turn: Turn, progress: Progress): boolean {
 function drainStep(turn: Turn, progress: Progress): Decision | null {
   const { fleet, machine, settings, now } = turn.input;
   const { name, role, standing, openConnections } = machine;
-  if (standing === "unknown") return blocked(`${name} is not reporting its state.`);
+  if (standing === "unknown") return blocked(say("state-unknown", name));
   if (!canDrain(machine) || standing === "out") return null;
   // A suspended host would start after a reboot, but a stopped one stays stopped.
-  if (standing === "suspended") return turn.send("wlbs.resume") ?? waiting("Stopping the suspended host.");
+  if (standing === "suspended") return turn.send("wlbs.resume") ?? waiting(say("stopping-suspended"));
   if (standing === "draining") {
-    if (role === "mscs")
-      return waiting(
-        `Moving ${serviceList(machine.clusters.join(), groupsOn(fleet, machine)) || "groups"} off ${name}.`,
-      );
-    const open = plural(openConnections, "connection");
+    if (role === "mscs") return waiting(say("moving-groups", machine, groupsOn(fleet, machine)));
     const isCutting =
       progress.before === "serving" && now - progress.since >= settings.drainTimeoutS * 1000 - 2_000;
     if (isCutting && openConnections > 0 && progress.notes.length === 0)
-      return turn.note(progress, { notes: [`The drain timed out with ${open} open.`] });
-    return waiting(`Draining: ${open} left.`);
+      return turn.note(progress, { notes: [say("connections-cut", openConnections)] });
+    return waiting(say("connections-left", openConnections));
   }
   const sending =
     progress.before === "serving" && turn.send(role === "wlbs" ? "wlbs.drainstop" : "mscs.pause");
   if (sending) return sending;
   return turn.hasHeld("undrained", true, graceMs)
-    ? turn.leave(progress, `Another command canceled the drain of ${name}.`)
-    : waiting("Draining.");
+    ? turn.leave(progress, say("drain-canceled", name))
+    : waiting(say("draining"));
 }

@@ -1,12 +1,13 @@
 /** One evaluation of a machine in a patch run: its inputs, and the questions and answers that all phases share. */
 
 import type { Depth } from "../evidence/index.ts";
-import { getOwn } from "../fleet/records.ts";
-import { isServed, serviceSentence } from "../services/index.ts";
+import { getOwn, type Message, paragraph, render, verbatim } from "../fleet/index.ts";
+import { isServed } from "../services/index.ts";
 import { type Fault, faultsOf } from "./faults.ts";
-import { canDrain, type Machine, type PatchFleet, pairsOf, returnCommand } from "./fleet.ts";
+import { canDrain, type Machine, type PatchFleet, pairsOf } from "./fleet.ts";
 import { keepalivedObstacle } from "./keepalived.ts";
-import { disruptionOf, refuseTaking, voteHazard } from "./obstacles.ts";
+import { say } from "./messages.ts";
+import { disruptionOf, obstacleTo, voteHazard } from "./obstacles.ts";
 import type { Action, Decision, Phase, Progress, Streak, Watch } from "./progress.ts";
 import type { PatchSettings } from "./request.ts";
 
@@ -45,13 +46,17 @@ const stoppingActions: readonly Action[] = [
   "drill.crash",
 ];
 
+/** `notes` are added to the stored ones, and an earlier halt is kept. */
+type Change<P> = Partial<Omit<P, "halt" | "notes">> & { halt?: Message | null; notes?: Message[] };
+type End = Extract<Decision, { kind: "end" }>;
+
 export class Turn {
   readonly input: TurnInput;
   /** The streaks for the next turn. A condition that is not asked about starts over. */
   readonly streaks: Record<string, Streak> = {};
   /** The observation that this turn is missing. */
   wanted: Depth | null = null;
-  outage: string | null;
+  outage: Message | null;
 
   constructor(input: TurnInput) {
     this.input = input;
@@ -69,23 +74,24 @@ export class Turn {
   }
 
   /** Why the last observation does not count. */
-  get unconfirmed(): string | null {
+  get unconfirmed(): Message | null {
     const missing = this.input.watch.observation?.missing;
-    return missing ? `Unconfirmed: ${missing} has not reported its current state.` : null;
+    return missing ? say("unconfirmed", missing) : null;
   }
 
   /** Whether the condition has been true for this long without a break. */
   hasHeld(name: string, isTrue: boolean, forMs: number): boolean {
-    return this.firstText(name, isTrue ? "" : null, forMs) !== null;
+    return isTrue && this.input.now - this.#streak(name).since >= forMs;
   }
 
   /** The first of the condition's texts, once it has had one for this long without a break. */
-  firstText(name: string, text: string | null, forMs: number): string | null {
-    if (text === null) return null;
-    const { watch, now } = this.input;
-    const streak = getOwn(watch.streaks, name) ?? { since: now, text };
-    this.streaks[name] = streak;
-    return now - streak.since >= forMs ? streak.text : null;
+  firstText(name: string, text: Message | null, forMs: number): Message | null {
+    const streak = text && this.#streak(name, text);
+    return streak && this.input.now - streak.since >= forMs ? (streak.text ?? text) : null;
+  }
+
+  #streak(name: string, text?: Message): Streak {
+    return (this.streaks[name] = getOwn(this.input.watch.streaks, name) ?? { since: this.input.now, text });
   }
 
   isOverdue({ since }: Progress, limitMs: number): boolean {
@@ -99,7 +105,7 @@ export class Turn {
     const { machine } = this.input;
     const next = this.sendToPair(action);
     if (next === null) return null;
-    if (!machine.isReporting) return blocked(`${machine.name} is not reporting.`);
+    if (!machine.isReporting) return blocked(say("silent", machine.name));
     const unsafe = stoppingActions.includes(action) ? this.#refuseStopping() : null;
     return unsafe === null ? next : blocked(unsafe);
   }
@@ -115,77 +121,82 @@ export class Turn {
   }
 
   /** The safety check again, because a retry, a restart or a restore can come long after the first one. */
-  #refuseStopping(): string | null {
+  #refuseStopping(): Message | null {
     const { fleet, machine, settings } = this.input;
+    if (machine.standing !== "serving") return null;
     const taken = new Map([...fleet.taken].filter(([name]) => name !== machine.name));
-    const refusal =
-      machine.standing === "serving"
-        ? refuseTaking({ ...fleet, taken }, machine, disruptionOf(settings))
-        : null;
-    return refusal && `${refusal.message}. ${refusal.reason}`;
+    const obstacle = obstacleTo({ ...fleet, taken }, machine, disruptionOf(settings));
+    return obstacle && say("unsafe", obstacle);
   }
 
   /** The node's reason, if it has refused the last action for good. */
-  get refusal(): string | null {
+  get refusal(): Message | null {
     const { reply } = this.input.watch;
     return reply?.outcome === "refused" ? reply.message : null;
   }
 
-  /** Why the last action has not been accepted, with a leading space. */
-  get lastFailure(): string {
+  /** Why the last action has not been accepted. */
+  get lastFailure(): Message | null {
     const { reply } = this.input.watch;
-    return reply && reply.outcome !== "accepted" ? ` ${reply.message}` : "";
+    return reply && reply.outcome !== "accepted" ? reply.message : null;
   }
 
   newFaults(known: readonly string[]): Fault[] {
     const { fleet, clusters } = this.input;
-    const elsewhere = "A service outside this run has a new problem. See bulkhead status.";
     return faultsOf(fleet)
       .filter(({ key }) => !known.includes(key))
       .sort((a, b) => Number(clusters.includes(b.cluster)) - Number(clusters.includes(a.cluster)))
-      .map((fault) => (clusters.includes(fault.cluster) ? fault : { ...fault, text: elsewhere }));
+      .map((fault) =>
+        clusters.includes(fault.cluster) ? fault : { ...fault, text: say("fault-elsewhere") },
+      );
   }
 
   /** A service that served its clients before, and is not known to do so now. */
-  unserved({ served }: Progress): string | null {
+  unserved({ served }: Progress): Message | null {
     const services = this.input.fleet.services.filter(({ id }) => served.includes(id));
     const service = services.find((each) => !isServed(each));
     const unchecked = services.find(({ outside }) => outside?.state === "pending");
-    if (!service) return unchecked ? `Checking ${unchecked.id} from outside.` : null;
+    if (!service) return unchecked ? say("checking-outside", unchecked.id) : null;
     const isMoving = service.cause === "transition" && service.isPlanned;
-    return isMoving ? `${service.id} is moving.` : serviceSentence(service);
+    return isMoving ? say("moving", service.id) : say("service", service);
   }
 
   /** Why it is not safe to change or reboot the drained machine now. */
-  hazard({ known }: Progress): string | null {
+  hazard({ known }: Progress): Message | null {
     const { fleet, machine } = this.input;
     const votes = pairsOf(fleet, machine).flatMap((pair) => voteHazard(pair, machine.name) ?? []);
     const last = keepalivedObstacle(fleet, machine);
-    return this.newFaults(known)[0]?.text ?? votes[0] ?? (last && `${last.message}. ${last.reason}`);
+    return this.newFaults(known)[0]?.text ?? votes[0] ?? (last && say("unsafe", last));
   }
 
-  /** Stays in the phase. */
-  note<P extends Progress>(progress: P, change: Partial<NoInfer<P>>): Decision {
-    return { kind: "store", progress: { ...progress, ...change } };
+  /** Stays in the phase. Stored progress has sentences, so its messages are rendered here. */
+  note<P extends Progress>(
+    progress: P,
+    { halt = null, notes = [], ...change }: Change<NoInfer<P>>,
+  ): Decision {
+    const next = { ...progress, ...change, notes: [...progress.notes, ...notes.map(render)] };
+    return { kind: "store", progress: { ...next, halt: progress.halt ?? (halt && render(halt)) } };
   }
 
-  enter<P extends Progress>(progress: P, phase: Phase, change: Partial<NoInfer<P>> = {}): Decision {
-    const since = this.input.now;
-    return { kind: "store", progress: { ...progress, phase, since, isUnderway: false, ...change } };
+  enter<P extends Progress>(progress: P, phase: Phase, change: Change<NoInfer<P>> = {}): Decision {
+    return this.note<P>({ ...progress, phase, since: this.input.now, isUnderway: false }, change);
   }
 
   /** Stops without returning the machine to service. */
-  leave(progress: Progress, why: string, state: "failed" | "canceled" = "failed"): Decision {
+  leave(progress: Progress, why: Message, state: "failed" | "canceled" = "failed"): Decision {
     const { machine } = this.input;
     const isLeftOut = canDrain(machine) && progress.before === "serving" && machine.standing !== "serving";
-    const message = [...progress.notes, why, ...(isLeftOut ? [leftOutText(machine)] : [])].join(" ");
-    return { kind: "end", state, message, isLeftOut };
+    return {
+      ...ended(state, ...notesOf(progress), why, isLeftOut ? say("left-out", machine) : null),
+      isLeftOut,
+    };
   }
 }
 
-export function leftOutText(machine: Pick<Machine, "role" | "clusters" | "name">): string {
-  return `${machine.name} stays out of service. When it is ready, run ${returnCommand(machine)}.`;
-}
+export const notesOf = ({ notes }: Progress): Message[] => notes.map((note) => verbatim(note));
+export const waiting = (text: Message): Decision => ({ kind: "wait", text, isBlocked: false });
+export const blocked = (text: Message): Decision => ({ kind: "wait", text, isBlocked: true });
 
-export const waiting = (text: string): Decision => ({ kind: "wait", text, isBlocked: false });
-export const blocked = (text: string): Decision => ({ kind: "wait", text, isBlocked: true });
+export function ended(state: End["state"], ...sentences: (Message | null)[]): End {
+  return { kind: "end", state, message: paragraph(...sentences), isLeftOut: false };
+}

@@ -1,5 +1,6 @@
 /** A run claims only what the node has observed. */
 import { expect, it } from "vitest";
+import { render } from "../fleet/index.ts";
 import type { UpdateReport } from "./progress.ts";
 import { defaultSettings, type PatchSettings } from "./request.ts";
 import { runSummary } from "./run.ts";
@@ -48,5 +49,5 @@ it.each(["done", "failed"])("names the machines with old code if the last step i
     { name: "b", state, message: "" },
   ];
   const run = { settings: defaultSettings, startAt: 0, endAt: 1, pausedBy: null, canceledBy: null, steps };
-  expect(runSummary(run)).toContain("Old code may still run on a.");
+  expect(render(runSummary(run)!)).toContain("Old code may still run on a.");
 });

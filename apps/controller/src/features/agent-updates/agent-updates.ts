@@ -5,7 +5,7 @@
 
 import type { Actor, AgentUpdateStatus } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
-import { formatList } from "@bulkhead/core/fleet";
+import { type Message, paragraph, render, verbatim } from "@bulkhead/core/fleet";
 import { type AgentUpdate, type NodePolicy, nextUpdates } from "@bulkhead/core/plan";
 import type { JobRow, JobStepRow, NodeRow } from "@bulkhead/db";
 import { type AgentRelease, releaseName } from "@bulkhead/protocol";
@@ -16,17 +16,19 @@ import {
   type Conclusion,
   type FinalState,
   hasFailed,
-  heldText,
+  inState,
   isUnfinished,
   type Job,
   type JobKind,
-  jobLabel,
   type LockHolder,
+  namesOf,
   type StepStatus,
   type StepWork,
 } from "../jobs/job-kind.ts";
 import type { JobRunner } from "../jobs/job-runner.ts";
+import { jobMessage } from "../jobs/messages.ts";
 import type { SafetyCheck } from "../nodes/safety-check.ts";
+import { say } from "./messages.ts";
 import { updateJob, updateStep } from "./update-job.ts";
 import { inventoryOf, isHealthy, type NodeUpdateOptions, updateNode } from "./update-node.ts";
 
@@ -40,6 +42,8 @@ export interface AgentUpdatesOptions extends NodeUpdateOptions {
   /** The release served at `/agent/agent.tgz`, or null if the agent has not been built. */
   readRelease(): AgentRelease | null;
 }
+
+type Status = Omit<AgentUpdateStatus, "text"> & { text: Message };
 
 export class AgentUpdates implements JobKind {
   readonly name = "agent-update";
@@ -95,26 +99,27 @@ export class AgentUpdates implements JobKind {
   }
 
   /** Null if the node runs this controller's release, or if its release is unknown. */
-  view({ name, lastSeenAt }: NodeRow): AgentUpdateStatus | null {
+  view(row: NodeRow): AgentUpdateStatus | null {
+    const status = this.#statusOf(row);
+    return status && { ...status, text: render(status.text) };
+  }
+
+  #statusOf({ name, lastSeenAt }: NodeRow): Status | null {
     const { hub, runner } = this.#options;
     const target = this.#releaseName;
     const step = this.#steps.get(name);
     const isHeld = step && isUnfinished(step) && runner.get(step.jobId)?.isHeld;
-    if (step?.state === "running" && !isHeld) return { state: "updating", text: `Updating to ${target}.` };
+    if (step?.state === "running" && !isHeld) return { state: "updating", text: say("updating", target) };
     const inventory = inventoryOf(this.#options, name);
     if (!inventory || !target || inventory.release === target) return null;
-    if (isHeld) return { state: "outdated", text: heldText(step.jobId) };
+    if (isHeld) return { state: "outdated", text: jobMessage("held", step.jobId) };
     const latest = this.#latest?.subject === target ? this.#latest : null;
-    if (latest && step?.state === "failed") return { state: "failed", text: step.message ?? "" };
+    if (latest && step?.state === "failed") return { state: "failed", text: verbatim(step.message ?? "") };
     // A machine that is still enrolling has sent its inventory, but its agent has not run yet.
     if (inventory.release === undefined && lastSeenAt === null && !hub.isOnline(name)) return null;
-    if (inventory.release === undefined)
-      return {
-        state: "manual",
-        text: "This agent cannot update itself. Run the install command on the node.",
-      };
+    if (inventory.release === undefined) return { state: "manual", text: say("manual") };
     if (latest && step?.state === "pending" && this.#isActive(latest)) return this.#waitingReason(name);
-    return { state: "outdated", text: `The agent runs ${inventory.release}; the controller has ${target}.` };
+    return { state: "outdated", text: say("outdated", inventory.release, target) };
   }
 
   /** Nodes whose agents are restarting for an update, with their unchanged policy. */
@@ -125,18 +130,17 @@ export class AgentUpdates implements JobKind {
   async run(job: Job): Promise<void> {
     const { row } = job;
     this.#track(row);
-    const work: StepWork = async (step, { isResumed }) => {
+    const work: StepWork = async (step, isResumed) => {
       // The step may have waited for its lock since its wave was chosen.
       const obstacle = isResumed ? null : this.#obstacle(step.name);
-      if (obstacle !== null) return { state: "pending", message: `The update is postponed: ${obstacle}.` };
+      if (obstacle !== null) return { state: "pending", message: say("postponed", obstacle) };
       return await updateNode(this.#options, { job, step, release: isResumed ? null : this.#release });
     };
-    const inState = (state: JobStepRow["state"]) => row.steps.filter((step) => step.state === state);
-    const isOver = () => !this.#isActive(row) || inState("pending").length === 0;
-    await job.runSteps(inState("running"), work);
+    const isOver = () => !this.#isActive(row) || inState(row, "pending").length === 0;
+    await job.runSteps(inState(row, "running"), work);
     while (!isOver()) {
       const isReady = async () => {
-        await this.#skipObsolete(job, inState("pending"));
+        await this.#skipObsolete(job, inState(row, "pending"));
         return isOver() || this.#nextWave(row).length > 0;
       };
       await job.until(isReady, { everyMs: 1_000 });
@@ -149,23 +153,20 @@ export class AgentUpdates implements JobKind {
   }
 
   status({ row }: Job, step: JobStepRow): StepStatus | null {
-    if (step.state === "running") return { text: "Updating, then checking that the agent stays healthy." };
+    if (step.state === "running") return { text: say("checking") };
     if (!this.#isActive(row)) return null;
     const { state, text } = this.#waitingReason(step.name);
     return { text, isBlocked: state !== "waiting" };
   }
 
   stepEvent({ row: { subject: release } }: Job, step: JobStepRow): AuditEvent {
-    const messages: Partial<Record<JobStepRow["state"], string>> = {
-      running: `Updating the agent to release ${release}.`,
-      done: `The agent runs release ${release}.`,
-    };
+    const code = step.state === "running" ? "started" : step.state === "done" ? "done" : null;
     return systemEvent({
       at: this.#options.clock.nowMs(),
       action: "node.update",
       object: { kind: "node", name: step.name },
       outcome: step.state === "failed" ? "failed" : "done",
-      detail: { release, message: messages[step.state] ?? step.message },
+      detail: { release, message: code ? render(say(code, release)) : step.message },
     });
   }
 
@@ -173,19 +174,13 @@ export class AgentUpdates implements JobKind {
     // A job that is canceled while held has never run, so only its stored copy is tracked.
     if (this.#latest?.id === row.id) this.#track(row);
     if (state === "done") return { message: null };
-    const sentence = (start: string, stepState: JobStepRow["state"]) => {
-      const nodes = row.steps.filter((step) => step.state === stepState).map(({ name }) => name);
-      return nodes.length === 0 ? [] : [`${start} ${formatList(nodes)}.`];
-    };
-    const sentences = [
-      ...(state === "canceled" ? [`Canceled by ${row.canceledBy}.`] : []),
-      ...(row.subject === this.#releaseName ? [] : [`The controller no longer serves ${row.subject}.`]),
-      ...sentence("The update failed on", "failed"),
-      ...sentence("Updated:", "done"),
-      ...sentence("Not started:", "pending"),
-      "To update the remaining nodes, start it again.",
-    ];
-    return { message: sentences.join(" ") };
+    const lists = (["failed", "done", "pending"] as const).map((stepState) => {
+      const nodes = namesOf(inState(row, stepState));
+      return nodes.length > 0 && say(`${stepState}-nodes`, nodes);
+    });
+    const canceled = state === "canceled" && jobMessage("canceled", row.canceledBy);
+    const gone = row.subject !== this.#releaseName && say("release-gone", row.subject);
+    return { message: paragraph(canceled, gone, ...lists, say("start-again")) };
   }
 
   /** The job may still start updates on more nodes. */
@@ -202,16 +197,16 @@ export class AgentUpdates implements JobKind {
 
   #runningSteps(): JobStepRow[] {
     const jobs = this.#options.runner.running(this.name).filter(({ isHeld }) => !isHeld);
-    return jobs.flatMap(({ row }) => row.steps.filter(({ state }) => state === "running"));
+    return jobs.flatMap(({ row }) => inState(row, "running"));
   }
 
   /** Skips nodes that were removed or updated manually while they were waiting. */
   async #skipObsolete(job: Job, pending: readonly JobStepRow[]): Promise<void> {
-    const skip = (step: JobStepRow, message: string) => job.updateStep(step, { state: "skipped", message });
+    const skip = (step: JobStepRow, message: Message) => job.updateStep(step, { state: "skipped", message });
     for (const step of pending)
-      if (!this.#options.fleetCache.node(step.name)) await skip(step, "The node was removed.");
+      if (!this.#options.fleetCache.node(step.name)) await skip(step, say("removed"));
       else if (inventoryOf(this.#options, step.name)?.release === job.row.subject)
-        await skip(step, "The agent already runs this release.");
+        await skip(step, say("current"));
   }
 
   #nextWave({ steps }: JobRow): JobStepRow[] {
@@ -238,17 +233,17 @@ export class AgentUpdates implements JobKind {
     return steps.filter(({ name, state }) => state === "pending" && begin.includes(name));
   }
 
-  #waitingReason(node: string): AgentUpdateStatus {
+  #waitingReason(node: string): Status {
     const { hub, clock } = this.#options;
-    if (!hub.isOnline(node)) return { state: "away", text: "The node will be updated when it connects." };
+    if (!hub.isOnline(node)) return { state: "away", text: say("offline") };
     const holder = this.#lockHolder(node);
     // Waiting for the cluster's other agents is the normal course of an update.
     if (holder && (holder.kind !== this.name || holder.isHeld))
-      return { state: "waiting", text: `Queued behind ${jobLabel(holder)}.`, queuedBehind: holder.id };
+      return { state: "waiting", text: jobMessage("queued", holder), queuedBehind: holder.id };
     const held = this.#held.get(node);
     return held && clock.monotonicMs() - held.since >= heldAfterMs
-      ? { state: "held", text: `The update is postponed: ${held.why}.` }
-      : { state: "waiting", text: "Waiting for its turn." };
+      ? { state: "held", text: say("postponed", held.why) }
+      : { state: "waiting", text: say("waiting") };
   }
 
   #obstacle(node: string): string | null {

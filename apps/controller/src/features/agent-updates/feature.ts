@@ -17,14 +17,8 @@ export async function startAgentUpdates(
 ): Promise<AgentUpdatesFeature> {
   const { db, fleetCache, secrets } = base;
   await base.failures.load("the agent update of an earlier version", importLegacyUpdate(db, fleetCache));
-  const options = {
-    ...base,
-    hub,
-    safety,
-    runner,
-    signingKey: secrets.signingKey,
-    readRelease: servedRelease,
-  };
+  const { signingKey } = secrets;
+  const options = { ...base, hub, safety, runner, signingKey, readRelease: servedRelease };
   const updates = new AgentUpdates(options, (await db.jobs.latest("agent-update")).at(-1) ?? null);
   runner.register(updates);
   const services = { agentUpdates: agentUpdatesService(fleetCache, updates) };

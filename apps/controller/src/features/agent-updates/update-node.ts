@@ -1,5 +1,6 @@
 /** One step of an agent update: sends the signed command, then watches the node until it is healthy on the new release. */
 import type { KeyObject } from "node:crypto";
+import { verbatim } from "@bulkhead/core/fleet";
 import type { JobStepRow } from "@bulkhead/db";
 import { type AgentRelease, type InventoryReport, signUpdateCommand } from "@bulkhead/protocol";
 import type { Base } from "../../base/feature.ts";
@@ -7,6 +8,7 @@ import { lastInventory } from "../../base/reports/last-inventory.ts";
 import { healthProblem } from "../deployments/health.ts";
 import type { Job, StepResult } from "../jobs/job-kind.ts";
 import type { AgentHub } from "../nodes/links/hub.ts";
+import { say } from "./messages.ts";
 
 /** The agent downloads the release before it responds. */
 const respondWithinMs = 150_000;
@@ -41,21 +43,20 @@ export async function updateNode(
   let result: StepResult | null = null;
   let healthySince: number | null = null;
   const check = (): StepResult | null => {
-    if (!fleetCache.node(node)) return { state: "skipped", message: "The node was removed." };
+    if (!fleetCache.node(node)) return { state: "skipped", message: say("removed") };
     const inventory = inventoryOf(options, node);
     const isUpdated = inventory?.release === target;
     healthySince = isUpdated && isHealthy(options, node) ? (healthySince ?? clock.nowMs()) : null;
     if (healthySince !== null && clock.nowMs() - healthySince >= steadyMs) return { state: "done" };
     const failure = isUpdated || inventory === before ? undefined : inventory?.failedUpdate;
     return failure?.release === target
-      ? { state: "failed", message: `The agent is running its previous release: ${failure.problem}.` }
+      ? { state: "failed", message: say("rolled-back", failure.problem) }
       : null;
   };
   if (release) void sendCommand(options, node, release).then((failure) => (result ??= failure));
   const withinMs = Math.max((step.startedAt ?? 0) + doneWithinMs - clock.nowMs(), resumedWithinMs);
   await job.until(() => (result ??= check()) !== null, { withinMs, everyMs: 250, ignoresCancel: true });
-  const message = "The agent was still not healthy after 5 minutes. Run the install command on the node.";
-  return result ?? { state: "failed", message };
+  return result ?? { state: "failed", message: say("unhealthy") };
 }
 
 /** Resolves to null if the agent has started the update. Never rejects. */
@@ -64,10 +65,7 @@ async function sendCommand(
   node: string,
   release: AgentRelease,
 ): Promise<StepResult | null> {
-  const disconnected: StepResult = {
-    state: "pending",
-    message: "The node disconnected before the update started, and will be updated when it reconnects.",
-  };
+  const disconnected: StepResult = { state: "pending", message: say("disconnected") };
   const instance = hub.instanceOf(node);
   if (!instance) return disconnected;
   const order = signUpdateCommand({ purpose: "agent-update", node, instance, ...release }, signingKey);
@@ -79,7 +77,7 @@ async function sendCommand(
   });
   log.info({ node, version: release.version, code, response: message }, "agent update command sent");
   if (code === "ok" || code === "already") return null;
-  return hub.instanceOf(node) === instance ? { state: "failed", message } : disconnected;
+  return hub.instanceOf(node) === instance ? { state: "failed", message: verbatim(message) } : disconnected;
 }
 
 export function isHealthy({ hub, fleetCache, live, clock }: NodeUpdateOptions, node: string): boolean {

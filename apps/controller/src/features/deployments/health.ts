@@ -1,21 +1,26 @@
 /** Derives a node's health from its reports. A rollout starts its next wave only when the previous one is healthy. */
+
+import type { Message } from "@bulkhead/core/fleet";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import { statusProblem } from "@bulkhead/protocol";
 import type { LiveFleet } from "../../base/reports/live-fleet.ts";
 import { bestView, nodeReports } from "../../base/reports/pair-reports.ts";
 import { isStatusOutdated } from "../../base/reports/receipts.ts";
+import { say } from "./messages.ts";
 
-interface ReportSource {
+export interface ReportSource {
   live: LiveFleet;
   now: number;
 }
 
-/** The node has reported recently, and Pacemaker is running on it. */
-export function runsPacemaker(node: string, { live, now }: ReportSource): boolean {
+/** Null unless the node has reported recently, as a node of a pair. */
+function pairStatus(node: string, { live, now }: ReportSource) {
   const entry = live.get(node);
-  return (
-    live.isFresh(entry, now) && entry.status.service === "mscs" && entry.status.mscs.view.engineBlind === null
-  );
+  return live.isFresh(entry, now) && entry.status.service === "mscs" ? entry.status.mscs : null;
+}
+
+export function runsPacemaker(node: string, source: ReportSource): boolean {
+  return pairStatus(node, source)?.view.engineBlind === null;
 }
 
 /** The DC of the pair that `policy` belongs to. */
@@ -29,20 +34,17 @@ export function healthProblem(
   node: string,
   service: NodePolicy["service"],
   { live, now, mayBeConverging = false }: ReportSource & { mayBeConverging?: boolean },
-): string | null {
+): Message | null {
   if (service === "none" || service === "witness") return null;
   const entry = live.get(node);
-  if (!live.isFresh(entry, now)) return `${node} is not reporting`;
-  if (isStatusOutdated(entry)) return `${node} has not reported since it accepted its policy`;
+  if (!live.isFresh(entry, now)) return say("silent", node);
+  if (isStatusOutdated(entry)) return say("report-outdated", node);
   if (mayBeConverging && entry.status.service === "wlbs" && entry.status.wlbs.lastError === null) return null;
   const problem = statusProblem(entry.status, service);
-  return problem === null ? null : `${node} ${problem}`;
+  return problem === null ? null : say("status-problem", node, problem);
 }
 
 /** Why the node's Corosync does not use the heartbeat networks from its policy yet, or null if it does. */
-export function pendingLinks(node: string, { live, now }: ReportSource): string | null {
-  const entry = live.get(node);
-  return live.isFresh(entry, now) && entry.status.service === "mscs"
-    ? (entry.status.mscs.pendingLinks ?? null)
-    : null;
+export function pendingLinks(node: string, source: ReportSource): string | null {
+  return pairStatus(node, source)?.pendingLinks ?? null;
 }

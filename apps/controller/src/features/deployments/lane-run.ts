@@ -4,26 +4,23 @@
  */
 import type { WatchResult } from "@bulkhead/core/deployments";
 import { releasedLagMs } from "@bulkhead/core/evidence";
-import { formatList, getOwn, type Refusal, refusalLine } from "@bulkhead/core/fleet";
-import { shortHash } from "@bulkhead/core/format";
-import { pendingLinksFix } from "@bulkhead/core/mscs";
+import { getOwn, type Message, paragraph, verbatim } from "@bulkhead/core/fleet";
 import { isInClusters, isWallRule } from "@bulkhead/core/plan";
 import { outsideVerdictMaxMs, serviceId } from "@bulkhead/core/services";
 import { sourcesVerdictMs } from "@bulkhead/core/wlbs";
-import type { DeploymentRow } from "@bulkhead/db";
 import { staleAfterMs } from "../../base/reports/live-fleet.ts";
 import { isStatusOutdated, receiptOfReport } from "../../base/reports/receipts.ts";
 import type { ControllerRegistry } from "../controllers/registry.ts";
-import type { Job } from "../jobs/job-kind.ts";
 import { type Confirmation, type Confirmations, confirmWithinMs } from "../nodes/confirmations.ts";
 import type { AgentHub } from "../nodes/links/hub.ts";
 import type { NewestBundles } from "../nodes/newest-bundles.ts";
 import type { BundleRow, Delivery } from "./delivery.ts";
 import { coordinatorOf, healthProblem, pendingLinks, runsPacemaker } from "./health.ts";
+import { type Goal, say } from "./messages.ts";
 import { acceptedPolicy, hasPreviousBundle } from "./node-progress.ts";
-import { inputOf, type Restoration } from "./rollout-job.ts";
-import { ServiceWatch, type WatchOptions } from "./service-watch.ts";
-import { type Lane, pairNodes, type Wave, wavesOf } from "./waves.ts";
+import { inputOf, laneDataOf, type Restoration } from "./rollout-job.ts";
+import { ServiceWatch, type WatchOptions, type WatchServices } from "./service-watch.ts";
+import { pairNodes, type Wave, wavesOf } from "./waves.ts";
 
 /** How long a new pair waits for its nodes to connect. */
 const connectWithinMs = 600_000;
@@ -34,25 +31,28 @@ const linksWithinMs = 60_000;
 
 interface Halt {
   state: "refused" | "failed";
-  message: string;
+  message: Message;
 }
 
-export interface LaneResult {
+const failed = (message: Message): Halt => ({ state: "failed", message });
+
+interface LaneResult {
   state: "done" | Halt["state"];
-  message?: string;
+  message?: Message;
   services: WatchResult[];
   /** Present if a service was harmed: the plan under which it worked, or null if that is unknown. */
   lastGoodPlanId?: string | null;
 }
 
-export interface LaneOptions extends WatchOptions {
-  deployment: DeploymentRow;
-  delivery: Delivery;
+export interface LaneServices extends WatchServices {
   bundles: Pick<NewestBundles, "of">;
   hub: Pick<AgentHub, "isOnline">;
   confirmations: Pick<Confirmations, "confirm">;
   roster: Pick<ControllerRegistry, "isRegrouping">;
-  job: Pick<Job, "row" | "until" | "updateStep">;
+}
+
+interface LaneOptions extends LaneServices, WatchOptions {
+  delivery: Delivery;
   /** How long to wait for the nodes to connect first. */
   connectMs: number;
   /** ID of a queued deployment that changes one of these nodes again, if any. */
@@ -63,44 +63,38 @@ export interface LaneOptions extends WatchOptions {
 
 export class LaneRun {
   /** Describes what the lane is waiting for. */
-  status = "Starting.";
+  status = say("starting");
   readonly #options: LaneOptions;
-  readonly #lane: Lane;
   readonly #rows: ReadonlyMap<string, BundleRow>;
   readonly #watch: ServiceWatch;
   /** Nodes that were already unhealthy and only get the wall's address lists. */
   #exempt: ReadonlySet<string> = new Set();
 
-  constructor(options: LaneOptions, lane: Lane) {
+  constructor(options: LaneOptions) {
     this.#options = options;
-    this.#lane = lane;
     this.#watch = new ServiceWatch(options);
-    const nodes = new Set(lane.nodes);
+    const nodes = new Set(options.step.nodes);
     const rows = options.deployment.nodes.filter(({ node }) => nodes.has(node));
     this.#rows = new Map(rows.map((row) => [row.node, row]));
   }
 
   async run(): Promise<LaneResult> {
     const { db, fleetCache } = this.#options;
-    const halt = await this.#rollOut();
+    const stop = await this.#rollOut();
     const { harm } = this.#watch;
+    const halt = harm ? null : stop;
     const services = this.#watch.results();
     const notes = services
       .filter(({ isNotable }) => isNotable)
       .toSorted((a, b) => Number(b.isFailure) - Number(a.isFailure))
-      .map(({ text }, index) =>
-        index === 0 && (harm || !halt) ? text.charAt(0).toLowerCase() + text.slice(1) : text,
-      );
-    const message = [...(halt && !harm ? [halt.message] : []), ...notes].join(" ");
-    const state =
-      (harm ? null : halt?.state) ?? (services.some(({ isFailure }) => isFailure) ? "failed" : "done");
-    const result: LaneResult = { state, services, ...(message === "" ? {} : { message }) };
+      .map(({ text }, index) => (index === 0 && !halt ? say("after-colon", text) : verbatim(text)));
+    const parts = halt ? [halt.message, ...notes] : notes;
+    const state = halt?.state ?? (services.some(({ isFailure }) => isFailure) ? "failed" : "done");
+    const result: LaneResult = { state, services, ...(parts.length > 0 && { message: paragraph(...parts) }) };
     if (!harm) return result;
     const isKnown = fleetCache.unknownPolicyOf(harm.node) === null;
-    return {
-      ...result,
-      lastGoodPlanId: isKnown ? await db.deployments.planIdOf(harm.node, harm.generation) : null,
-    };
+    const lastGoodPlanId = isKnown ? await db.deployments.planIdOf(harm.node, harm.generation) : null;
+    return { ...result, lastGoodPlanId };
   }
 
   /** Judges a report as it arrives, because the next one may replace it before the lane wakes up. */
@@ -117,18 +111,20 @@ export class LaneRun {
 
   /** Resolves to null if nothing but the services' verdicts could make the lane fail. */
   async #rollOut(): Promise<Halt | null> {
-    const { plan, hub, connectMs, overtakenBy } = this.#options;
+    const { plan, step, hub, connectMs, overtakenBy } = this.#options;
     // The rollback brings the current address lists too.
     if (overtakenBy)
-      return this.#lane.nodes.every((node) => this.#isWallUpdate(node)) ? null : overtaken(overtakenBy);
-    await this.#waitFor(() => this.#offline(this.#lane.nodes), "to connect", connectMs);
+      return step.nodes.every((node) => this.#isWallUpdate(node))
+        ? null
+        : failed(say("overtaken", overtakenBy));
+    await this.#waitFor(() => this.#offline(step.nodes), "connect", connectMs);
     const behind = new Set<string>();
     for (const row of this.#rows.values())
       if (row.state === "waiting" && !(await hasPreviousBundle(this.#options, row))) behind.add(row.node);
     const nodes = this.#nodesToSend(behind);
     if (!Array.isArray(nodes)) return nodes;
     // Harm shows only against a report from before the change. There may be none yet after a restart or a stall of the controller.
-    await this.#waitFor(() => this.#unreported(nodes), "to report", staleAfterMs);
+    await this.#waitFor(() => this.#unreported(nodes), "report", staleAfterMs);
     const waves = await this.#waves(nodes, behind);
     const isUnhealthy = (node: string) =>
       this.#problems([node], getOwn(plan.policies, node)?.service ?? "none").length > 0;
@@ -139,12 +135,9 @@ export class LaneRun {
     if (halt || this.#hasServiceFailed()) return halt;
     const [first] = waves;
     // All hosts have the policy now, so the canary must finish converging.
+    const canaries = first?.nodes.filter((node) => hub.isOnline(node)) ?? [];
     const lastHalt = await (first?.service === "wlbs"
-      ? this.#healthHalt(
-          first.nodes.filter((node) => hub.isOnline(node)),
-          first,
-          false,
-        )
+      ? this.#healthHalt(canaries, first, false)
       : this.#linksHalt(waves));
     const finalHalt = lastHalt ?? (await this.#unconfirmedHalt(waves));
     if (!finalHalt) await this.#watchFromOutside();
@@ -163,11 +156,9 @@ export class LaneRun {
       void confirmations
         .confirm(receiptOfReport(live, node), lagMs)
         .then((result) => results.set(node, result));
-    await this.#waitFor(() => nodes.filter((node) => !results.has(node)), "to report", 2 * confirmWithinMs);
+    await this.#waitFor(() => nodes.filter((node) => !results.has(node)), "report", 2 * confirmWithinMs);
     const missing = [...results.values()].flatMap((result) => (result.state === "done" ? [] : result.node));
-    if (missing.length === 0) return null;
-    const message = `unconfirmed, because ${formatList([...new Set(missing)])} did not report the change. Check bulkhead problems, then apply again.`;
-    return { state: "failed", message };
+    return missing.length === 0 ? null : failed(say("unconfirmed", [...new Set(missing)]));
   }
 
   /** A front cluster switches to a policy only when all hosts have it, so clients cannot judge a canary. */
@@ -175,14 +166,14 @@ export class LaneRun {
     const { verifier } = this.#options;
     const watches = this.#watch.observable();
     if (watches.length === 0) return;
-    const goal = "to be checked from outside";
     const all = () => {
       this.#watch.updateFromOutside();
       return watches.map(({ name }) => name);
     };
-    if (watches.some(({ hasNewSources }) => hasNewSources)) await this.#waitFor(all, goal, sourcesVerdictMs);
+    if (watches.some(({ hasNewSources }) => hasNewSources))
+      await this.#waitFor(all, "outside", sourcesVerdictMs);
     for (const { cluster, name } of watches) verifier.recheck(serviceId(cluster, name));
-    await this.#waitFor(() => this.#watch.updateFromOutside(), goal, outsideVerdictMaxMs);
+    await this.#waitFor(() => this.#watch.updateFromOutside(), "outside", outsideVerdictMaxMs);
   }
 
   async #runWaves(waves: readonly Wave[], behind: ReadonlySet<string>): Promise<Halt | null> {
@@ -213,10 +204,7 @@ export class LaneRun {
 
   /** Every verdict has a deadline. The timer covers nodes that have stopped reporting, because nothing else wakes the job then. */
   async #watchServices(): Promise<void> {
-    while (
-      !(await this.#waitFor(() => this.#watch.undecided(), "to be checked", 1_000)) &&
-      !this.#watch.harm
-    );
+    while (!(await this.#waitFor(() => this.#watch.undecided(), "verdict", 1_000)) && !this.#watch.harm);
   }
 
   #hasServiceFailed(): boolean {
@@ -225,13 +213,13 @@ export class LaneRun {
 
   /** A change that is kept must reach both nodes of a pair, which share one configuration. So must a rollback. */
   #isHeldBack(): boolean {
-    const { plan, job } = this.#options;
-    const isPair = this.#lane.nodes.some((node) => getOwn(plan.policies, node)?.service === "mscs");
+    const { plan, job, step } = this.#options;
+    const isPair = step.nodes.some((node) => getOwn(plan.policies, node)?.service === "mscs");
     return isPair || inputOf(job.row).restores ? this.#watch.harm !== null : this.#hasServiceFailed();
   }
 
   /** Waits until `pending` returns no names, or a service is harmed. Resolves to false on timeout. */
-  #waitFor(pending: () => readonly string[], goal: string, withinMs: number): Promise<boolean> {
+  #waitFor(pending: () => readonly string[], goal: Goal, withinMs: number): Promise<boolean> {
     const { job, delivery } = this.#options;
     return job.until(
       () => {
@@ -242,7 +230,7 @@ export class LaneRun {
         if (this.#watch.harm) return rows.every((row) => delivery.response(row) || !this.#isApplied(row));
         const nodes = pending();
         if (this.#watch.harm) return true;
-        if (nodes.length > 0) this.status = `Waiting for ${formatList(nodes)} ${goal}.`;
+        if (nodes.length > 0) this.status = say("waiting", nodes, goal);
         return nodes.length === 0;
       },
       { withinMs },
@@ -274,11 +262,7 @@ export class LaneRun {
       if (!isOvertaken && !isHeld) nodes.push(node);
       else if (state === "waiting" && !this.#isWallUpdate(node)) missed.push(node);
     }
-    if (missed.length === 0) return nodes;
-    return {
-      state: "failed",
-      message: `an earlier deployment stopped before it reached ${formatList(missed)}.`,
-    };
+    return missed.length === 0 ? nodes : failed(say("missed", missed));
   }
 
   #isWallUpdate(node: string): boolean {
@@ -287,9 +271,9 @@ export class LaneRun {
   }
 
   async #waves(nodes: readonly string[], behind: ReadonlySet<string>): Promise<Wave[]> {
-    const { plan, hub, live, clock } = this.#options;
+    const { plan, step, hub, live, clock } = this.#options;
     const isRunning = (node: string) => runsPacemaker(node, { live, now: clock.nowMs() });
-    const { cluster } = this.#lane;
+    const { cluster } = laneDataOf(step);
     const isPair = nodes.some((node) => getOwn(plan.policies, node)?.service === "mscs");
     const members = isPair ? pairNodes(plan, cluster) : [];
     const formed = new Set<string>();
@@ -300,28 +284,25 @@ export class LaneRun {
       }
     // A restarting agent briefly reports no Pacemaker, although the pair is running.
     if (formed.size > 0)
-      await this.#waitFor(() => (members.some(isRunning) ? [] : members), "to report", reconnectWithinMs);
+      await this.#waitFor(() => (members.some(isRunning) ? [] : members), "report", reconnectWithinMs);
     const begun = [...this.#rows.values()].filter(({ state }) => state !== "waiting" && state !== "offline");
-    return wavesOf(
-      plan,
-      { ...this.#lane, nodes },
-      {
-        isOnline: (node) => hub.isOnline(node),
-        runsPacemaker: isRunning,
-        formed,
-        behind,
-        begun: new Set(begun.map(({ node }) => node)),
-        coordinator: coordinatorOf(getOwn(plan.policies, members[0] ?? ""), { live, now: clock.nowMs() }),
-        skipsCanary: this.#skipsCanary(behind),
-      },
-    );
+    const lane = { title: step.name, cluster, nodes };
+    return wavesOf(plan, lane, {
+      isOnline: (node) => hub.isOnline(node),
+      runsPacemaker: isRunning,
+      formed,
+      behind,
+      begun: new Set(begun.map(({ node }) => node)),
+      coordinator: coordinatorOf(getOwn(plan.policies, members[0] ?? ""), { live, now: clock.nowMs() }),
+      skipsCanary: this.#skipsCanary(behind),
+    });
   }
 
   async #wave(wave: Wave, isAhead: boolean): Promise<Halt | null> {
     const { deployment, delivery, roster } = this.#options;
     const offline = () => this.#offline(wave.nodes);
     // Agents reconnect after a takeover. If treated as offline, they would get their policy later, without a health check.
-    await this.#waitFor(() => (roster.isRegrouping ? offline() : []), "to connect", reconnectWithinMs);
+    await this.#waitFor(() => (roster.isRegrouping ? offline() : []), "connect", reconnectWithinMs);
     const connectHalt = wave.needsAllOnline ? await this.#connectHalt(wave, offline) : null;
     if (connectHalt || this.#watch.harm) return connectHalt;
     // After a change of host IDs or of the cluster's name, a host that was serving can only converge when the others have followed.
@@ -331,43 +312,33 @@ export class LaneRun {
     const wasSent = await Promise.all(rows.map((row) => delivery.send(deployment, row)));
     const sent = rows.filter((_, index) => wasSent[index]);
     const open = () => sent.filter((row) => !delivery.response(row)).map(({ node }) => node);
-    await this.#waitFor(open, "to accept the policy", wave.acceptWithinMs);
+    await this.#waitFor(open, "accept", wave.acceptWithinMs);
     const names = sent.map(({ node }) => node);
     // The trouble of a node that only gets address lists must not fail another cluster's change, unless it concerns the wall.
     const isBinding = (row: BundleRow): boolean =>
       !this.#exempt.has(row.node) || isWallRule(delivery.response(row)?.refusal?.rule ?? "");
+    const refused = sent
+      .filter(isBinding)
+      .flatMap((row) => delivery.response(row) ?? [])
+      .filter(({ accepted }) => !accepted);
+    if (refused.length > 0) return { state: "refused", message: say("refused", refused) };
     const late = open().filter((node) => !this.#exempt.has(node));
-    return (
-      this.#refusalHalt(sent.filter(isBinding)) ??
-      lateHalt(late, wave) ??
-      (await this.#healthHalt(names, wave, mayBeConverging))
-    );
+    if (late.length > 0) return failed(say("late", late, wave.acceptWithinMs));
+    return await this.#healthHalt(names, wave, mayBeConverging);
   }
 
   /** Nothing was sent to the nodes yet, so a correction need not wait for them. */
   async #connectHalt(wave: Wave, offline: () => string[]): Promise<Halt | null> {
     const { successorOf } = this.#options;
-    await this.#waitFor(() => (successorOf(wave.nodes) ? [] : offline()), "to connect", connectWithinMs);
+    await this.#waitFor(() => (successorOf(wave.nodes) ? [] : offline()), "connect", connectWithinMs);
     if (offline().length === 0) return null;
     const successor = successorOf(wave.nodes);
-    const message =
-      successor === null
-        ? `${formatList(offline())} did not connect. A new pair starts only when both nodes are online. Connect them and apply again.`
-        : `superseded by deployment ${shortHash(successor)} while waiting for ${formatList(offline())} to connect.`;
-    return { state: "failed", message };
+    return failed(
+      successor === null ? say("not-connected", offline()) : say("superseded", offline(), successor),
+    );
   }
 
-  #refusalHalt(rows: readonly BundleRow[]): Halt | null {
-    const refused = rows.flatMap((row) => {
-      const response = this.#options.delivery.response(row);
-      return response && !response.accepted
-        ? [`${row.node} refused its policy (${refusalText(response.refusal)})`]
-        : [];
-    });
-    return refused.length > 0 ? { state: "refused", message: `${formatList(refused)}.` } : null;
-  }
-
-  #problems(nodes: readonly string[], service: Wave["service"], mayBeConverging = false): string[] {
+  #problems(nodes: readonly string[], service: Wave["service"], mayBeConverging = false): Message[] {
     const { live, clock } = this.#options;
     return nodes.flatMap(
       (node) => healthProblem(node, service, { live, now: clock.nowMs(), mayBeConverging }) ?? [],
@@ -378,11 +349,8 @@ export class LaneRun {
     const checked = nodes.filter((node) => !this.#exempt.has(node));
     const problems = (among = checked) => this.#problems(among, wave.service, mayBeConverging);
     const unhealthy = () => checked.filter((node) => problems([node]).length > 0);
-    if (await this.#waitFor(unhealthy, "to become healthy", wave.healthyWithinMs)) return null;
-    return {
-      state: "failed",
-      message: `not healthy after ${wave.healthyWithinMs / 1000} s: ${formatList(problems())}.`,
-    };
+    if (await this.#waitFor(unhealthy, "health", wave.healthyWithinMs)) return null;
+    return failed(say("unhealthy", problems(), wave.healthyWithinMs));
   }
 
   /** New heartbeat networks need both nodes, so only the end of the lane can wait for them. */
@@ -393,24 +361,7 @@ export class LaneRun {
       return null;
     const cause = (node: string) => pendingLinks(node, { live, now: clock.nowMs() });
     const pending = () => nodes.filter((node) => cause(node) !== null);
-    if (await this.#waitFor(pending, "to use the new heartbeat networks", linksWithinMs)) return null;
-    const message = `the groups keep running, but the new heartbeat networks are not in use after ${linksWithinMs / 1000} s. ${pending().map(cause)[0]}. ${pendingLinksFix}`;
-    return { state: "failed", message };
+    if (await this.#waitFor(pending, "links", linksWithinMs)) return null;
+    return failed(say("links-pending", pending().flatMap((node) => cause(node) ?? [])[0], linksWithinMs));
   }
-}
-
-function overtaken({ of, cluster }: Restoration): Halt {
-  const message = `not deployed, because this change is based on deployment ${shortHash(of)}, which is being rolled back. The rollback also removes this deployment's changes to ${cluster} from the fleet file.`;
-  return { state: "failed", message };
-}
-
-function lateHalt(late: readonly string[], wave: Wave): Halt | null {
-  if (late.length === 0) return null;
-  const seconds = wave.acceptWithinMs / 1000;
-  const message = `${formatList(late)} did not respond within ${seconds} s. Check the agent's log there, then apply again.`;
-  return { state: "failed", message };
-}
-
-function refusalText(refusal: Refusal | null): string {
-  return refusal ? refusalLine(refusal) : "no reason given";
 }

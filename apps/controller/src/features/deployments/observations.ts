@@ -1,21 +1,18 @@
 /** Asks core whether a service works, under the policy that a node runs. During a rollout, that is not the active plan's. */
 import type { Observation } from "@bulkhead/core/deployments";
 import { releasedLagMs } from "@bulkhead/core/evidence";
-import { render } from "@bulkhead/core/fleet";
+import { render, verbatim } from "@bulkhead/core/fleet";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import { probeResult } from "@bulkhead/core/probes";
 import { judgeChange, judgeGroup, type Verdict } from "@bulkhead/core/services";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
-import type { LiveFleet, LiveNode } from "../../base/reports/live-fleet.ts";
+import type { LiveNode } from "../../base/reports/live-fleet.ts";
 import { bestView, nodeReports } from "../../base/reports/pair-reports.ts";
 import { isStatusOutdated } from "../../base/reports/receipts.ts";
 import { hostEvidence, pairEvidence } from "../services/evidence.ts";
-
-interface Source {
-  live: LiveFleet;
-  now: number;
-}
+import type { ReportSource } from "./health.ts";
+import { say } from "./messages.ts";
 
 interface Timed extends Observation {
   /** When the node gathered the evidence, by the controller's clock. */
@@ -26,7 +23,7 @@ interface Timed extends Observation {
 
 /** `name` is a port rule or group of `policy`. */
 export function observe(
-  source: Source,
+  source: ReportSource,
   { node, policy, name }: { node: string; policy: NodePolicy; name: string },
 ): Timed {
   const found =
@@ -38,7 +35,7 @@ export function observe(
 }
 
 function observeRule(
-  { live, now }: Source,
+  { live, now }: ReportSource,
   policy: WlbsPolicy,
   { node, name }: { node: string; name: string },
 ): Timed | null {
@@ -47,15 +44,16 @@ function observeRule(
   const [host] = hostEvidence({ ...policy, hosts }, live, now);
   if (!rule || !host) return null;
   const { health, finding, detail, listener, isInEffect } = judgeChange(rule, host);
-  const seen = { reason: detail, listener, resources: [], at: now - host.ageMs - delayMs(live.get(node)) };
+  const at = now - host.ageMs - delayMs(live.get(node));
+  const seen = { reason: verbatim(detail), listener, resources: [], at };
   if (health === "silent" || health === "lost") return { ...seen, state: "silent", at: now };
-  if (isStatusOutdated(live.get(node))) return { ...seen, state: "pending", reason: "no report yet" };
+  if (isStatusOutdated(live.get(node))) return { ...seen, state: "pending", reason: say("no-report") };
   if (finding === "no-lease") return { ...seen, state: "faltering" };
   // A host whose cluster has not switched to its newest policy says so in `cause`.
   if (finding === "awaits-policy") return { ...seen, state: host.status?.cause ? "deferred" : "unchecked" };
   const isLeftOver = host.status?.pendingProbes?.includes(name) ?? false;
   const earlier = host.status?.probeFailures?.find((each) => each.rule === name);
-  const earlierFailure = earlier && probeResult(earlier.text, rule);
+  const earlierFailure = earlier && verbatim(probeResult(earlier.text, rule));
   return { ...seen, state: health, isEarly: !isInEffect, isLeftOver, earlierFailure };
 }
 
@@ -66,7 +64,7 @@ function delayMs(entry: LiveNode | null): number {
   return entry.statusAt - (entry.statusSentAt - aheadMs);
 }
 
-function observeGroup({ live, now }: Source, policy: MscsPolicy, name: string): Timed | null {
+function observeGroup({ live, now }: ReportSource, policy: MscsPolicy, name: string): Timed | null {
   const group = policy.groups.find((each) => each.name === name);
   if (!group) return null;
   const evidence = pairEvidence(policy, live, now);
@@ -80,7 +78,7 @@ function observeGroup({ live, now }: Source, policy: MscsPolicy, name: string): 
   const state = isOutdated && seen !== "silent" ? "outdated" : seen;
   const best = state === "silent" ? null : bestView(nodeReports(policy, live, now));
   const at = best ? best.at - delayMs(live.get(best.from)) : now;
-  const reason = state === "works" ? null : render(verdict.message).reason;
+  const reason = state === "works" ? null : verbatim(render(verdict.message).reason);
   return { state, reason, resources: resources ?? [], at };
 }
 

@@ -2,12 +2,13 @@
  * Rolls one cluster or pair back after a deployment has harmed a service. The rollback is a deployment like any other: it is planned,
  * checked and audited, so the fleet file and the claims on addresses describe what runs afterward.
  */
-import { type Refusal, refusalLine } from "@bulkhead/core/fleet";
+import { type Message, type Refusal, refusalLine, render } from "@bulkhead/core/fleet";
 import { isInClusters } from "@bulkhead/core/plan";
 import { secretsUsedBy } from "@bulkhead/core/secrets";
 import type { JobStepRow } from "@bulkhead/db";
 import type { Job } from "../jobs/job-kind.ts";
 import { type Applier, applyPlan, controllerActor } from "./apply.ts";
+import { say } from "./messages.ts";
 import { createPlan } from "./planning/plans.ts";
 import { laneDataOf, type RollbackRequest } from "./rollout-job.ts";
 
@@ -24,11 +25,11 @@ export async function startRollback(applier: Applier, job: Job, step: JobStepRow
     if (await applier.db.deployments.get(rollback.id)) return;
     const update = (change: Partial<RollbackRequest>) =>
       job.updateStep(step, { data: { ...data, rollback: { ...rollback, ...change } } });
-    if (rollback.attempts >= maxAttempts)
-      return await update({ problem: `${maxAttempts} attempts failed. See the controller's log` });
+    const giveUp = (problem: Message) => update({ problem: render(problem) });
+    if (rollback.attempts >= maxAttempts) return await giveUp(say("attempts-failed", maxAttempts));
     await update({ attempts: rollback.attempts + 1 });
     const earlier = rollback.planId === null ? null : await applier.db.plans.get(rollback.planId);
-    if (!earlier?.report.plan) return await update({ problem: "its previous configuration is unknown" });
+    if (!earlier?.report.plan) return await giveUp(say("previous-unknown"));
     const policies = Object.values(earlier.report.plan.policies).filter((each) =>
       isInClusters(each, [cluster]),
     );

@@ -67,11 +67,8 @@ export async function storeRollout(
 ): Promise<StoredRollout> {
   const { deployment, plan, former } = rollout;
   const { id, planHash, by, startedAt, nodes, followUps } = deployment;
-  const { releases, others } = lanesOf(
-    plan,
-    nodes.map(({ node }) => node),
-    followUps,
-  );
+  const names = nodes.map(({ node }) => node);
+  const { releases, others } = lanesOf(plan, names, followUps);
   const steps = [releases ?? [], others].flat().map((lane) => stepOf(lane, former));
   const title = deployment.rollbackOf
     ? `Rollback of deployment ${shortHash(deployment.rollbackOf)}`
@@ -103,8 +100,4 @@ function stepOf({ title, cluster, nodes }: Lane, former: Plan | null): NewStep {
     .flatMap((policy) => (policy?.service === "witness" ? [] : clustersOfNode(policy)));
   const clusters = [...new Set(cluster === null ? left : [cluster, ...left])];
   return { name: title, clusters, nodes: [...nodes], data: { cluster } };
-}
-
-export function laneOf(step: JobStepRow): Lane {
-  return { title: step.name, nodes: step.nodes, cluster: laneDataOf(step).cluster };
 }

@@ -1,17 +1,14 @@
 /** Runs deployments as jobs. Released nodes go first, then the lanes of all clusters and pairs run independently of each other. */
 
 import { randomUUID } from "node:crypto";
-import { getOwn, type Refusal } from "@bulkhead/core/fleet";
-import type { NodePolicy } from "@bulkhead/core/plan";
-import { needsReleaseOf } from "@bulkhead/core/plan";
+import type { AuditEvent } from "@bulkhead/core/audit";
+import { getOwn, render, verbatim } from "@bulkhead/core/fleet";
+import { type NodePolicy, needsReleaseOf } from "@bulkhead/core/plan";
 import type { Db, JobRow, JobStepRow } from "@bulkhead/db";
-import type { Clock } from "@bulkhead/runtime";
 import { systemEvent } from "../../base/audit-events.ts";
 import type { ChangeFeed } from "../../base/change-feed.ts";
-import type { LiveFleet } from "../../base/reports/live-fleet.ts";
-import type { ControllerRegistry } from "../controllers/registry.ts";
 import {
-  type Attempt,
+  type CancelRefusal,
   type Conclusion,
   type FinalState,
   hasFailed,
@@ -23,29 +20,22 @@ import {
   type StepStatus,
 } from "../jobs/job-kind.ts";
 import type { JobRunner } from "../jobs/job-runner.ts";
-import type { Confirmations } from "../nodes/confirmations.ts";
 import type { AgentHub, BundleResult } from "../nodes/links/hub.ts";
 import type { NewestBundles } from "../nodes/newest-bundles.ts";
-import type { ServiceVerifier } from "../services/feature.ts";
 import { Delivery } from "./delivery.ts";
-import { LaneRun, reconnectWithinMs } from "./lane-run.ts";
-import type { ProgressSources } from "./node-progress.ts";
+import { LaneRun, type LaneServices, reconnectWithinMs } from "./lane-run.ts";
+import { say } from "./messages.ts";
 import { acceptedPolicy } from "./node-progress.ts";
-import { inputOf, laneDataOf, laneOf, loadRollout, type Rollout, type StoredRollout } from "./rollout-job.ts";
-import { haltText, outcomeOf, resultText } from "./views.ts";
+import { inputOf, laneDataOf, loadRollout, type Rollout, type StoredRollout } from "./rollout-job.ts";
+import { outcomeOf, resultOf } from "./views.ts";
 import { releasesTitle } from "./waves.ts";
 
-export interface RolloutOptions extends ProgressSources {
+export interface RolloutOptions extends LaneServices {
   db: Pick<Db, "change" | "deployments" | "plans">;
   bundles: NewestBundles;
   runner: JobRunner;
   hub: Pick<AgentHub, "pushBundle" | "isOnline">;
-  confirmations: Pick<Confirmations, "confirm">;
-  roster: Pick<ControllerRegistry, "isRegrouping">;
-  live: LiveFleet;
-  verifier: ServiceVerifier;
   feed: ChangeFeed;
-  clock: Clock;
   /** Starts the rollback that is stored in the step. */
   startRollback(job: Job, step: JobStepRow): Promise<void>;
 }
@@ -87,7 +77,7 @@ export class Rollouts implements JobKind {
     }
   }
 
-  async run(job: Job, { isResumed }: Attempt): Promise<void> {
+  async run(job: Job, isResumed: boolean): Promise<void> {
     const { db, clock, runner } = this.#options;
     const { id, steps } = job.row;
     const known = this.#rollouts.get(id);
@@ -116,45 +106,35 @@ export class Rollouts implements JobKind {
   async #runLane(job: Job, step: JobStepRow, rollout: Rollout & { connectMs: number }): Promise<StepResult> {
     const { id } = job.row;
     if (!laneDataOf(step).rollback) {
-      const lane = new LaneRun(
-        {
-          ...this.#options,
-          ...rollout,
-          job,
-          step,
-          delivery: this.#delivery,
-          successorOf: (nodes) => this.#successorOf(id, nodes),
-          overtakenBy: this.#jobsAfter(id)
-            .flatMap((row) => inputOf(row).restores ?? [])
-            .find(({ cluster }) => step.clusters.includes(cluster)),
-        },
-        laneOf(step),
-      );
+      const lane = new LaneRun({
+        ...this.#options,
+        ...rollout,
+        job,
+        step,
+        delivery: this.#delivery,
+        successorOf: (nodes) => this.#successorOf(id, nodes),
+        overtakenBy: this.#jobsAfter(id)
+          .flatMap((row) => inputOf(row).restores ?? [])
+          .find(({ cluster }) => step.clusters.includes(cluster)),
+      });
       this.#lanes.set(step, lane);
       this.#runningLanes.add(lane);
-      const {
-        lastGoodPlanId: planId,
-        services,
-        ...result
-      } = await lane.run().finally(() => this.#runningLanes.delete(lane));
+      const ended = await lane.run().finally(() => this.#runningLanes.delete(lane));
+      const { lastGoodPlanId: planId, services, ...result } = ended;
       const data = { ...laneDataOf(step), services };
       if (planId === undefined || !inputOf(job.row).rollback) return { ...result, data };
       const rollback = { id: randomUUID(), planId, attempts: 0, problem: null };
-      await job.updateStep(step, { message: result.message ?? "", data: { ...data, rollback } });
+      await job.updateStep(step, { message: result.message ?? verbatim(""), data: { ...data, rollback } });
     }
     // The step still holds its lock, so no queued deployment can spread the change in the meantime.
     await this.#options.startRollback(job, step);
     return { state: "failed" };
   }
 
-  cancelRefusal({ row }: Job): Pick<Refusal, "reason" | "cure"> | null {
+  cancelRefusal({ row }: Job): CancelRefusal | null {
     const isRollingBack =
       row.steps.some((step) => laneDataOf(step).rollback) && !row.steps.some(isUnfinished);
-    if (!inputOf(row).restores && !isRollingBack) return null;
-    return {
-      reason: "Stopping a rollback would leave the faulty change on some nodes.",
-      cure: "Wait for it to finish. To keep the change, apply it again with --no-rollback.",
-    };
+    return inputOf(row).restores || isRollingBack ? say("rollback-running") : null;
   }
 
   status(_job: Job, step: JobStepRow): StepStatus | null {
@@ -164,11 +144,8 @@ export class Rollouts implements JobKind {
 
   stepEvent({ row }: Job, step: JobStepRow) {
     if (step.state !== "failed" && step.state !== "refused") return null;
-    return this.#event(
-      row.id,
-      { action: "deployment.halt", outcome: step.state },
-      { message: haltText(step) },
-    );
+    const detail = { message: render(say("lane", step)) };
+    return this.#event(row.id, { action: "deployment.halt", outcome: step.state, detail });
   }
 
   async conclude({ row }: Job, jobState: FinalState): Promise<Conclusion> {
@@ -180,13 +157,14 @@ export class Rollouts implements JobKind {
       (each) => each !== null,
     );
     const nodes = (await db.deployments.get(row.id))?.nodes ?? [];
-    const why = resultText({ ...row, state: jobState }, nodes, rollbacks);
+    const message = resultOf({ ...row, state: jobState }, nodes, rollbacks);
+    const why = message && render(message);
     const outcome = outcomeOf(row.steps, rollbacks);
     this.#rollouts.delete(row.id);
     return {
-      message: why,
+      message,
       record: {
-        event: this.#event(row.id, { action: "deployment.finish", outcome: state }, { why }),
+        event: this.#event(row.id, { action: "deployment.finish", outcome: state, detail: { why } }),
         write: (tx) => tx.deployments.finish(row.id, { state, why, outcome, at: clock.nowMs() }),
       },
     };
@@ -250,12 +228,8 @@ export class Rollouts implements JobKind {
     return successor?.id ?? null;
   }
 
-  #event(
-    id: string,
-    result: { action: string; outcome: "done" | "refused" | "failed" },
-    detail: Record<string, unknown>,
-  ) {
+  #event(id: string, result: Pick<AuditEvent, "action" | "outcome" | "detail">): AuditEvent {
     const at = this.#options.clock.nowMs();
-    return systemEvent({ at, object: { kind: "deployment", name: id }, ...result, detail });
+    return systemEvent({ at, object: { kind: "deployment", name: id }, ...result });
   }
 }

@@ -12,8 +12,8 @@ import {
   wasServing,
   watchesFor,
 } from "@bulkhead/core/deployments";
-import { getOwn } from "@bulkhead/core/fleet";
-import type { NodePolicy, Plan } from "@bulkhead/core/plan";
+import { getOwn, verbatim } from "@bulkhead/core/fleet";
+import type { NodePolicy } from "@bulkhead/core/plan";
 import { findingTexts, isSuspectFromOutside, type Service, serviceId } from "@bulkhead/core/services";
 import type { JobStepRow } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
@@ -23,16 +23,17 @@ import type { ServiceVerifier } from "../services/feature.ts";
 import type { BundleRow } from "./delivery.ts";
 import { appliedGeneration, issuedPolicy, type ProgressSources } from "./node-progress.ts";
 import { observe } from "./observations.ts";
-import { inputOf, type LaneData, laneDataOf } from "./rollout-job.ts";
+import { inputOf, type LaneData, laneDataOf, type Rollout } from "./rollout-job.ts";
 
-export interface WatchOptions extends ProgressSources {
-  plan: Plan;
-  former: Plan | null;
-  job: Pick<Job, "row" | "updateStep">;
-  step: JobStepRow;
+export interface WatchServices extends ProgressSources {
   live: LiveFleet;
   verifier: ServiceVerifier;
   clock: Clock;
+}
+
+export interface WatchOptions extends WatchServices, Rollout {
+  job: Job;
+  step: JobStepRow;
 }
 
 /** One port rule on one host, or one group. */
@@ -41,17 +42,17 @@ interface Subject {
   /** For a group, the first node of its pair to get the policy. */
   node: string;
   policy: NodePolicy;
-  acceptedAt: number | null;
-  activity: { key: string; since: number } | null;
-  verdict: Verdict | "wait" | null;
+  acceptedAt?: number | null;
+  activity?: { key: string; since: number } | null;
+  verdict?: Verdict | "wait" | null;
   /** It overrides `verdict`, which is about the node's own checks. */
-  outsideVerdict: Verdict | null;
+  outsideVerdict?: Verdict | null;
   /** A cluster switches to a new policy only when all hosts have it. Before that, agents up to 0.2 don't report a renamed rule. */
-  isDeferred: boolean;
+  isDeferred?: boolean;
   /** The verdict is about a rule that is not in effect yet. */
-  isEarly: boolean;
+  isEarly?: boolean;
   /** The change counter of the host's report that `verdict` is about. */
-  judgedAt: number | null;
+  judgedAt?: number | null;
 }
 
 export class ServiceWatch {
@@ -94,19 +95,7 @@ export class ServiceWatch {
         return found ? [[watch.name, { ...found, ...outside }] as const] : [];
       });
       this.#before[node] = getOwn(stored, node) ?? { generation, services: Object.fromEntries(services) };
-      for (const watch of watches)
-        this.#subjects.push({
-          watch,
-          node,
-          policy,
-          acceptedAt: null,
-          activity: null,
-          verdict: null,
-          outsideVerdict: null,
-          isDeferred: false,
-          isEarly: false,
-          judgedAt: null,
-        });
+      for (const watch of watches) this.#subjects.push({ watch, node, policy });
     }
     if (!stored && this.#subjects.some(({ watch }) => watch.previous !== null))
       await job.updateStep(step, { data: { ...laneDataOf(step), before: this.#before } });
@@ -140,7 +129,7 @@ export class ServiceWatch {
       const { at, isEarly = false, ...seen } = observe({ live, now }, { node, policy, name: watch.name });
       const isOverdue = isEarly && this.#isLastWave && seen.state === "works";
       const observation: Observation = isOverdue
-        ? { ...seen, state: "deferred", reason: findingTexts["awaits-policy"] }
+        ? { ...seen, state: "deferred", reason: verbatim(findingTexts["awaits-policy"]) }
         : seen;
       subject.isEarly = isEarly;
       // A group's probes change only once its owner has the policy.
@@ -249,5 +238,5 @@ export class ServiceWatch {
   }
 }
 
-const verdictOf = ({ verdict, outsideVerdict }: Subject): Verdict | null =>
+const verdictOf = ({ verdict = null, outsideVerdict }: Subject): Verdict | null =>
   outsideVerdict ?? (verdict === "wait" ? null : verdict);

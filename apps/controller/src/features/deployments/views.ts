@@ -1,10 +1,11 @@
-/** Deployments as the API returns them, and the messages that describe their progress and result. */
+/** Deployments as the API returns them, with their progress and result. */
 import type { DeploymentView } from "@bulkhead/api";
 import type { DeploymentOutcome } from "@bulkhead/core/deployments";
-import { compareNames, formatList, sentence } from "@bulkhead/core/fleet";
-import { shortHash } from "@bulkhead/core/format";
+import { compareNames, type Message, paragraph, render, verbatim } from "@bulkhead/core/fleet";
 import type { DeploymentNodeState, DeploymentRow, JobRow, JobStepRow } from "@bulkhead/db";
-import { hasFailed, heldText, isUnfinished, type Job, jobLabel } from "../jobs/job-kind.ts";
+import { hasFailed, isUnfinished, type Job, namesOf } from "../jobs/job-kind.ts";
+import { jobMessage } from "../jobs/messages.ts";
+import { say } from "./messages.ts";
 import { inputOf, laneDataOf } from "./rollout-job.ts";
 
 type Nodes = DeploymentRow["nodes"];
@@ -20,8 +21,8 @@ export function deploymentView(row: DeploymentRow, job: Job | null): DeploymentV
     startedAt: row.startedAt,
     finishedAt: row.finishedAt,
     by: row.by,
-    why: row.state === "running" ? progressText(row.nodes, job?.row.steps ?? [], queue) : row.why,
-    ...(queue ? { queue } : {}),
+    why: row.state === "running" ? render(progressOf(row.nodes, job?.row.steps ?? [], queue)) : row.why,
+    ...(queue && { queue: { ...queue, text: render(queue.text) } }),
     ...(row.canceledBy === null ? {} : { canceledBy: row.canceledBy }),
     summary: row.summary,
     comment: row.comment,
@@ -52,64 +53,57 @@ export function outcomeOf(
   };
 }
 
-type Queue = NonNullable<DeploymentView["queue"]>;
+type Queue = { text: Message; isQueued: boolean };
 
 /** Null if no lane is waiting for another job. */
 export function queueOf(job: Job | null): Queue | null {
-  if (job?.isHeld) return { text: heldText(job.row.id), isQueued: true };
+  if (job?.isHeld) return { text: jobMessage("held", job.row.id), isQueued: true };
   const open = job?.row.steps.filter(isUnfinished) ?? [];
   const queued = open.flatMap((step) => {
     const blocker = job?.blocker(step);
-    return blocker ? [`${step.name}: queued behind ${jobLabel(blocker)}.`] : [];
+    return blocker ? [say("lane-queued", step.name, blocker)] : [];
   });
-  return queued.length === 0 ? null : { text: queued.join(" "), isQueued: queued.length === open.length };
+  return queued.length === 0 ? null : { text: paragraph(...queued), isQueued: queued.length === open.length };
 }
 
-export const haltText = ({ name, message }: JobStepRow): string => `${name}: ${message}`;
-
-function progressText(nodes: Nodes, steps: readonly JobStepRow[], queue: Queue | null): string {
-  const halts = steps.filter(hasFailed).map(haltText);
-  const rollbacks = outcomeOf(steps, []).rollbacks.filter(({ state }) => state === "running");
+function progressOf(nodes: Nodes, steps: readonly JobStepRow[], queue: Queue | null): Message {
+  const halts = steps.filter(hasFailed).map((step) => say("lane", step));
+  const { rollbacks } = outcomeOf(steps, []);
+  const clusters = rollbacks.filter(({ state }) => state === "running").map(({ cluster }) => cluster);
   const activity =
-    rollbacks.length > 0
-      ? [`Rolling back ${formatList(rollbacks.map(({ cluster }) => cluster))}.`]
-      : queue?.isQueued
-        ? []
-        : [activityText(nodes, halts.length > 0)];
-  return [...halts, ...(queue ? [queue.text] : []), ...activity].join(" ");
+    clusters.length > 0
+      ? say("rolling-back", clusters)
+      : !queue?.isQueued && activityOf(nodes, halts.length > 0);
+  return paragraph(...halts, queue?.text, activity);
 }
 
-function activityText(nodes: Nodes, hasHalted: boolean): string {
+function activityOf(nodes: Nodes, hasHalted: boolean): Message {
   const [sent, waiting] = [inState(nodes, "sent"), inState(nodes, "waiting")];
-  if (sent.length > 0) return `Waiting for ${sent.join(", ")} to accept the policy.`;
-  if (hasHalted) return "The other clusters continue.";
-  return waiting.length > 0 ? `Next: ${waiting.join(", ")}.` : "Checking the nodes and their services.";
+  if (sent.length > 0) return say("awaiting-nodes", sent);
+  if (hasHalted) return say("others-continue");
+  return waiting.length > 0 ? say("next", waiting) : say("checking");
 }
 
 /** The outcome of a change that harmed a service. */
-function aftermathText(job: JobRow, step: JobStepRow, rollbacks: readonly DeploymentRow[]): string[] {
+function aftermathOf(job: JobRow, step: JobStepRow, rollbacks: readonly DeploymentRow[]): Message | null {
   const { cluster, rollback, services = [] } = laneDataOf(step);
-  const undo = "To revert it, undo this deployment";
   if (!rollback) {
-    if (inputOf(job).restores || !services.some(({ isFailure }) => isFailure)) return [];
     const isHarmed = services.some(({ result }) => result === "harmed");
-    return [`The change was kept${isHarmed ? ", because rollback is turned off" : ""}. ${undo}.`];
+    return !inputOf(job).restores && services.some(({ isFailure }) => isFailure)
+      ? say("kept", isHarmed)
+      : null;
   }
   const row = rollbacks.find(({ id }) => id === rollback.id);
-  if (!row)
-    return [
-      sentence(`The change could not be rolled back: ${rollback.problem}`),
-      `It is still in the fleet file and on the nodes that accepted it. ${undo}.`,
-    ];
-  const name = `deployment ${shortHash(row.id)}`;
-  const file = `The fleet file has the previous configuration of ${cluster} again.`;
+  if (!row) return say("not-rolled-back", rollback.problem);
   return row.state === "done"
-    ? [`Rolled back by ${name}.`, file, ...(row.why === null ? [] : [row.why])]
-    : [`The rollback (${name}) failed and is not retried.`, row.why ?? "", file];
+    ? paragraph(say("rolled-back", row.id), say("file-restored", cluster), verbatim(row.why))
+    : paragraph(say("rollback-failed", row.id), verbatim(row.why ?? ""), say("file-restored", cluster));
 }
 
+type NodesCode = "has-policy" | "may-apply" | "gets-later" | "not-sent" | "not-reached" | "lists-not-sent";
+
 /** Why a deployment stopped, and which nodes don't have their policy yet. Null if there is nothing to report. */
-export function resultText(job: JobRow, all: Nodes, rollbacks: readonly DeploymentRow[]): string | null {
+export function resultOf(job: JobRow, all: Nodes, rollbacks: readonly DeploymentRow[]): Message | null {
   const { state, steps, canceledBy } = job;
   // The rollback's result says what these nodes run.
   const rolledBack = new Set(
@@ -118,47 +112,31 @@ export function resultText(job: JobRow, all: Nodes, rollbacks: readonly Deployme
     ),
   );
   const nodes = all.filter(({ node }) => !rolledBack.has(node));
-  /** A sentence about the nodes in this state, if there are any. */
-  const about = (nodeState: DeploymentNodeState, singular: string, plural = singular) => {
+  const about = (nodeState: DeploymentNodeState, code: NodesCode) => {
     const names = inState(nodes, nodeState);
-    return names.length === 0 ? [] : [`${formatList(names)} ${names.length === 1 ? singular : plural}`];
+    return names.length > 0 && say(code, names);
   };
   const halts = steps.flatMap((step) => {
-    if (hasFailed(step)) return [haltText(step), ...aftermathText(job, step, rollbacks)];
-    return step.state === "done" && step.message !== null ? [haltText(step)] : [];
+    if (hasFailed(step)) return [say("lane", step), aftermathOf(job, step, rollbacks)];
+    return step.state === "done" && step.message !== null ? [say("lane", step)] : [];
   });
-  const offline = about(
-    "offline",
-    "was not connected and gets its policy when it connects.",
-    "were not connected and get their policies when they connect.",
-  );
   if (state === "canceled") {
-    const unverified = steps.filter((step) => step.state === "canceled").map(({ name }) => name);
-    return [
-      `Canceled by ${canceledBy}.`,
+    const unverified = namesOf(steps.filter((step) => step.state === "canceled"));
+    return paragraph(
+      jobMessage("canceled", canceledBy),
       ...halts,
-      ...about("accepted", "has the new policy.", "have the new policy."),
-      ...about(
-        "sent",
-        "was sent the new policy and may still apply it.",
-        "were sent the new policy and may still apply it.",
-      ),
-      ...offline,
-      ...about("waiting", "was not sent the new policy.", "were not sent the new policy."),
-      ...(unverified.length > 0 ? [`Health was not verified for: ${unverified.join(", ")}.`] : []),
-      "The change is still in the fleet file, so the next deployment to these clusters includes it.",
-      "To finish, retry this deployment. To revert the change, undo it.",
-    ].join(" ");
+      about("accepted", "has-policy"),
+      about("sent", "may-apply"),
+      about("offline", "gets-later"),
+      about("waiting", "not-sent"),
+      unverified.length > 0 && say("unverified", unverified),
+      say("still-in-file"),
+    );
   }
   // In a successful deployment, only follow-ups can be left waiting.
-  const waiting = inState(nodes, "waiting");
-  const listsNotSent = `The wall's new address lists were not sent to ${formatList(waiting)}, where an earlier deployment has stopped or an unknown policy is running. The next deployment to their cluster sends the lists.`;
-  const fix = "Fix the cause and apply again.";
-  const notSent =
-    state === "done" && waiting.length > 0
-      ? [listsNotSent]
-      : about("waiting", `was not sent anything. ${fix}`, `were not sent anything. ${fix}`);
-  return [...halts, ...offline, ...notSent].join(" ") || null;
+  const notSent = about("waiting", state === "done" ? "lists-not-sent" : "not-reached");
+  const parts = [...halts, about("offline", "gets-later"), notSent];
+  return parts.some(Boolean) ? paragraph(...parts) : null;
 }
 
 function inState(nodes: Nodes, state: DeploymentNodeState): string[] {

@@ -1,8 +1,10 @@
 /** Drills as a kind of job. They follow a patch run's schedule, but keep the order of the preview. */
 import type { AuditEvent } from "@bulkhead/core/audit";
+import { verbatim } from "@bulkhead/core/fleet";
 import { runVerdict } from "@bulkhead/core/patching";
 import type { JobStepRow } from "@bulkhead/db";
 import { systemEvent } from "../../base/audit-events.ts";
+import { jobDetail } from "../jobs/job-events.ts";
 import {
   type Conclusion,
   type FinalState,
@@ -10,10 +12,10 @@ import {
   isUnfinished,
   type Job,
   type JobKind,
-  jobDetail,
   type StepStatus,
 } from "../jobs/job-kind.ts";
 import type { Halts } from "../patching/halts.ts";
+import { machineStatus } from "../patching/machine-step.ts";
 import { leftBehind, runStateOf, stepActions } from "../patching/stored-run.ts";
 import { type DrillStepOptions, runDrillStep } from "./drill-step.ts";
 import { drillDataOf, reportedStep, reportOf } from "./stored-drill.ts";
@@ -28,7 +30,6 @@ export class DrillJob implements JobKind {
   readonly leftBehind = leftBehind;
   readonly actions = stepActions;
   readonly #options: Options;
-  readonly #statuses = new WeakMap<JobStepRow, StepStatus>();
 
   constructor(options: Options) {
     this.#options = options;
@@ -39,15 +40,12 @@ export class DrillJob implements JobKind {
     for (const step of job.row.steps.filter(isUnfinished)) {
       if (step.state === "pending") await job.until(() => verdict() !== "wait", { everyMs: 1_000 });
       if (step.state === "pending" && verdict() === "over") return;
-      const onStatus = (status: StepStatus) => this.#statuses.set(step, status);
-      await job.runSteps([step], () => runDrillStep(this.#options, { job, step, onStatus }));
+      await job.runSteps([step], () => runDrillStep(this.#options, { job, step }));
     }
   }
 
-  status({ row }: Job, step: JobStepRow): StepStatus | null {
-    if (step.state === "running") return this.#statuses.get(step) ?? { text: "Checking that it is safe." };
-    const verdict = runVerdict(runStateOf(row), this.#options.clock.nowMs());
-    return verdict.kind === "wait" ? { text: verdict.text } : null;
+  status(job: Job, step: JobStepRow): StepStatus | null {
+    return machineStatus({ job, step }, this.#options.clock.nowMs());
   }
 
   stepEvent({ row }: Job, step: JobStepRow): AuditEvent | null {
@@ -92,6 +90,6 @@ export class DrillJob implements JobKind {
       outcome: verdict === "failed" ? "failed" : "done",
       detail: { ...jobDetail(row), verdict, message: summary, proven: proven.map(({ id }) => id) },
     });
-    return { message: summary, record: { event } };
+    return { message: verbatim(summary), record: { event } };
   }
 }

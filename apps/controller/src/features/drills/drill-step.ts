@@ -5,7 +5,6 @@ import {
   fencingFingerprint,
   serviceFingerprints,
 } from "@bulkhead/core/drills";
-import { refusalLine } from "@bulkhead/core/fleet";
 import { type FenceReport, peerOf } from "@bulkhead/core/mscs";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import type { Proofs } from "../history/proofs.ts";
@@ -16,6 +15,7 @@ import {
   type MachineWork,
   runMachine,
 } from "../patching/machine-step.ts";
+import { say } from "../patching/messages.ts";
 import { sendAction } from "../patching/node-commands.ts";
 import { ClientSampler, type SamplerOptions } from "./client-sampler.ts";
 import { askAboutFencing, checkWiring } from "./fence-commands.ts";
@@ -31,12 +31,7 @@ export async function runDrillStep(options: DrillStepOptions, machineStep: Machi
   const sampler = new ClientSampler(options, step.name, measurements);
   if (progress) sampler.start(progress.served);
   const work = drillWork(options, machineStep, sampler);
-  let result: StepResult;
-  try {
-    result = await runMachine(options, machineStep, work);
-  } finally {
-    await sampler.stop();
-  }
+  const result = await runMachine(options, machineStep, work).finally(() => sampler.stop());
   return {
     ...result,
     data: { ...((result.data ?? step.data) as object), measurements: sampler.measurements },
@@ -51,12 +46,8 @@ function drillWork(
   const { fleetCache, snapshots, proofs, clock } = options;
   const { name: node } = step;
   const policy = fleetCache.policyOf(node);
-  const {
-    isHard,
-    isCrashed = false,
-    machineId = "",
-    tested = configurationOf(policy, machineId),
-  } = drillDataOf(step);
+  const { isHard, isCrashed = false, machineId = "" } = drillDataOf(step);
+  const tested = drillDataOf(step).tested ?? configurationOf(policy, machineId);
   const pair = policy?.service === "mscs" ? policy.mscs : null;
   const peer = (pair && peerOf(pair, node)) ?? "";
   const id = `${job.row.id}.${step.position}`;
@@ -69,20 +60,14 @@ function drillWork(
     },
     decide(progress, input) {
       const operations = snapshots.now().mscs.find(({ name }) => name === pair?.cluster)?.acts ?? [];
-      const { measurements } = sampler;
-      return advanceDrill(progress as DrillProgress | null, input, {
-        isHard,
-        isCrashed,
-        fence,
-        operations,
-        measurements,
-      });
+      const drill = { isHard, isCrashed, fence, operations, measurements: sampler.measurements };
+      return advanceDrill(progress as DrillProgress | null, input, drill);
     },
     async send(action, target) {
       // Again, because the preview of a scheduled drill may be weeks old.
       const refusal = action === "patch.check" && pair && (await checkWiring(options, pair)).refusal;
       return refusal
-        ? { outcome: "refused", message: refusalLine(refusal) }
+        ? { outcome: "refused", message: say("refused", refusal) }
         : await sendAction(options, action, { ...target, jobId: id, isHard });
     },
     async beforeStore(progress) {

@@ -51,13 +51,7 @@ function failoverWindows(runner: JobRunner, now: number): MaintenanceWindow[] {
   return takenSteps(runner).flatMap(({ row, step, progress: { since } }) => {
     const until = since + failoverLimitMs;
     if (!drillDataOf(step).progress?.isFailingOver || now >= until) return [];
-    return {
-      name: step.clusters.join(),
-      reason: "Hard drill",
-      by: row.by,
-      beganAt: since,
-      until,
-      job: row.id,
-    };
+    const name = step.clusters.join();
+    return { name, reason: "Hard drill", by: row.by, beganAt: since, until, job: row.id };
   });
 }

@@ -20,10 +20,8 @@ export async function checkWiring(options: Options, { cluster, nodes }: MscsPoli
     if (!canDrill(options, node)) return [node, null];
     const { data } = await options.hub.command({ node, verb: "mscs.wiring", args: {}, timeoutMs: 25_000 });
     const read = readFenceWiring(data);
-    return [
-      node,
-      read.ok ? { ...read.value, targets: read.value.targets.map((labels) => labels.map(oneLine)) } : null,
-    ];
+    if (!read.ok) return [node, null];
+    return [node, { ...read.value, targets: read.value.targets.map((labels) => labels.map(oneLine)) }];
   });
   return judgeWiring(cluster, new Map(await Promise.all(answers)));
 }

@@ -1,5 +1,5 @@
 /** The `drills` part of the API context. */
-import type { Actor, DrillsContext, Missing } from "@bulkhead/api";
+import type { DrillsContext, Missing } from "@bulkhead/api";
 import {
   asPatchRequest,
   type DrillPlan,
@@ -11,39 +11,26 @@ import {
 import { candidatesText, fleetObjects } from "@bulkhead/core/names";
 import { canDrain } from "@bulkhead/core/patching";
 import { coversCluster } from "@bulkhead/core/people";
-import type { JobRow } from "@bulkhead/db";
-import type { Mutex } from "../../base/mutex.ts";
 import { mscsPairs, wlbsClusters } from "../../base/plan-clusters.ts";
-import { type NewStep, newJob } from "../jobs/job-kind.ts";
-import { createRun, type NewRunOptions, planFacts, runInput, type Within } from "../patching/new-run.ts";
-import type { NodeCommandOptions } from "../patching/node-commands.ts";
+import type { NewStep } from "../jobs/job-kind.ts";
+import { createRun, type NewRun, type NewRunOptions, planFacts, type Within } from "../patching/new-run.ts";
 import { canDrill, checkWiring } from "./fence-commands.ts";
 import { type DrillStepData, reportOf } from "./stored-drill.ts";
-
-type Options = NewRunOptions & NodeCommandOptions & { starts: Mutex };
 
 /** How many of a pair's latest failovers the preview searches for its estimates. */
 const failoversMax = 32;
 
-export function drillsService(options: Options): DrillsContext {
-  const { db, runner, starts } = options;
+export function drillsService(options: NewRunOptions): DrillsContext {
+  const { runner, starts } = options;
   return {
     plan: (request, within) => plan(options, request, within),
     start: (actor, request, within) =>
       starts.run(async () => {
         const planned = await plan(options, request, within);
-        if ("missing" in planned) return planned;
-        const row = jobOf(planned, { actor, within, startedAt: options.clock.nowMs() });
-        const detail = { isHard: request.isHard, reason: request.reason };
-        return await createRun(options, row, {
-          actor,
-          action: "drill.start",
-          detail,
-          refusals: planned.refusals,
-        });
+        return "missing" in planned ? planned : await createRun(options, runOf(planned), { actor, within });
       }),
     async report(id, within) {
-      const row = runner.get(id)?.row ?? (await db.jobs.get(id));
+      const row = await runner.find(id);
       if (row?.kind !== "drill") return null;
       const steps = row.steps.filter(({ clusters }) =>
         clusters.every((name) => coversCluster({ clusters: within }, name)),
@@ -56,7 +43,11 @@ export function drillsService(options: Options): DrillsContext {
   };
 }
 
-async function plan(options: Options, asked: DrillRequest, within: Within): Promise<DrillPlan | Missing> {
+async function plan(
+  options: NewRunOptions,
+  asked: DrillRequest,
+  within: Within,
+): Promise<DrillPlan | Missing> {
   const objects = fleetObjects(options.snapshots.now()).filter(
     ({ cluster }) => within === null || (cluster !== null && coversCluster({ clusters: within }, cluster)),
   );
@@ -83,18 +74,11 @@ async function plan(options: Options, asked: DrillRequest, within: Within): Prom
   });
   const involved = new Set([...names, ...policies.flatMap(({ nodes }) => nodes.map(({ node }) => node))]);
   const outdated = [...involved].filter((node) => !canDrill(options, node));
-  return planDrill(request, {
-    ...facts,
-    outdated,
-    clusters: wlbsClusters(deployed),
-    pairs: await Promise.all(pairs),
-  });
+  const clusters = wlbsClusters(deployed);
+  return planDrill(request, { ...facts, outdated, clusters, pairs: await Promise.all(pairs) });
 }
 
-function jobOf(
-  { request, steps }: DrillPlan,
-  by: { actor: Actor; within: Within; startedAt: number },
-): JobRow {
+function runOf({ request, steps, refusals }: DrillPlan): NewRun {
   const { reviewed = [], endAt } = request;
   const newSteps = steps.flatMap(({ node, isHard, action }) =>
     reviewed
@@ -105,18 +89,17 @@ function jobOf(
         return { name, clusters, nodes: [name], data };
       }),
   );
-  const input = runInput({ ...asPatchRequest(request), endAt }, by);
   // A limited role can read the title, so it names a cluster only if there are no others.
   const [cluster, ...others] = new Set(steps.map((step) => step.cluster));
   const several = `${reviewed.length} machines${others.length === 0 ? ` in ${cluster}` : ""}`;
   const what = reviewed.length === 1 ? reviewed[0]?.name : several;
-  return newJob({
+  return {
     kind: "drill",
     subject: request.isHard ? "hard" : "gentle",
     title: `${request.isHard ? "Hard drill" : "Drill"} of ${what}`,
-    by: by.actor.name,
-    startedAt: by.startedAt,
-    input,
     steps: newSteps,
-  });
+    request: { ...asPatchRequest(request), endAt },
+    refusals,
+    detail: { isHard: request.isHard, reason: request.reason },
+  };
 }

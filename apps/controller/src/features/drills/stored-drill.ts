@@ -9,6 +9,7 @@ import {
   type ReportedStep,
   unmeasured,
 } from "@bulkhead/core/drills";
+import { render } from "@bulkhead/core/fleet";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import { inputOf, type StepData } from "../patching/stored-run.ts";
 
@@ -54,13 +55,15 @@ export function reportOf(row: JobRow): DrillReport {
     drillDataOf(step).tested?.members.every((node) => nodes.has(node)) ? step.clusters : [],
   );
   const steps = row.steps.map(reportedStep);
+  const outcome = state === "running" ? null : drillOutcome(steps, canceledBy);
   return {
     id,
     title,
     by,
     reason: settings.reason,
     isHard: row.subject === "hard",
-    ...(state === "running" ? { verdict: "running", summary: null } : drillOutcome(steps, canceledBy)),
+    verdict: outcome?.verdict ?? "running",
+    summary: outcome && render(outcome.summary),
     startedAt: startAt,
     finishedAt,
     steps,

@@ -3,11 +3,13 @@
 import { randomUUID } from "node:crypto";
 import type { JobView } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
-import type { Refusal } from "@bulkhead/core/fleet";
-import { type FixAction, heldFix } from "@bulkhead/core/problems";
+import type { Message, Refusal } from "@bulkhead/core/fleet";
+import type { FixAction } from "@bulkhead/core/problems";
 import type { JobRow, JobStepRow, Tx } from "@bulkhead/db";
 
 export type FinalState = Exclude<JobRow["state"], "running">;
+
+export type CancelRefusal = Message<Pick<Refusal, "reason" | "cure">>;
 
 /** Thrown by a job's waits once it is canceled. */
 export class JobCanceled extends Error {}
@@ -27,7 +29,7 @@ export interface JobKind {
   /** Shown before a user cancels a job. */
   readonly cancelEffect: string;
   /** Runs the steps. After a restart, a takeover or an unexpected error, it is called again and must continue from the stored steps. */
-  run(job: Job, attempt: Attempt): Promise<void>;
+  run(job: Job, isResumed: boolean): Promise<void>;
   /** Describes the state that the job leaves behind. It may be called more than once. */
   conclude(job: Job, state: FinalState): Promise<Conclusion>;
   /** The current activity of an unfinished step. */
@@ -35,11 +37,11 @@ export interface JobKind {
   /** What the job's view shows besides its steps, also after it has finished. */
   details?(row: JobRow): Pick<JobView, "patch">;
   /** What the admin should check about an unfinished step, after canceling its held job. */
-  leftBehind?(step: JobStepRow): string | null;
+  leftBehind?(step: JobStepRow): Message | null;
   /** The buttons of a step that has failed or was canceled. */
   actions?(step: JobStepRow): FixAction[];
   /** Why the job cannot be canceled safely now. */
-  cancelRefusal?(job: Job): Pick<Refusal, "reason" | "cure"> | null;
+  cancelRefusal?(job: Job): CancelRefusal | null;
   /** The audit event for the step's new state. Both are written in one transaction. */
   stepEvent?(job: Job, step: JobStepRow): AuditEvent | null;
 }
@@ -70,22 +72,18 @@ export interface LockHolder extends Pick<JobRow, "id" | "by" | "parentId"> {
   isHeld?: boolean;
 }
 
-export type StepWork = (step: JobStepRow, attempt: Attempt) => Promise<StepResult>;
-
-export interface Attempt {
-  /** An earlier attempt may have done part of the work. */
-  isResumed: boolean;
-}
+/** `isResumed`: an earlier attempt may have done part of the work. */
+export type StepWork = (step: JobStepRow, isResumed: boolean) => Promise<StepResult>;
 
 export interface StepResult {
   /** `pending` puts the step back, to be run again later. */
   state: Exclude<JobStepRow["state"], "running">;
-  message?: string;
+  message?: Message;
   data?: unknown;
 }
 
 export interface StepStatus {
-  text: string;
+  text: Message;
   /** The step cannot continue until someone fixes a problem. */
   isBlocked?: boolean;
 }
@@ -100,7 +98,7 @@ export interface WaitOptions {
 }
 
 export interface Conclusion {
-  message: string | null;
+  message: Message | null;
   /** Written in the same transaction as the job's final state. */
   record?: { event: AuditEvent; write?(tx: Tx): Promise<void> };
 }
@@ -132,18 +130,13 @@ export const isUnfinished = ({ state }: JobStepRow): boolean => state === "pendi
 
 export const hasFailed = ({ state }: JobStepRow): boolean => state === "failed" || state === "refused";
 
+export const inState = ({ steps }: JobRow, state: JobStepRow["state"]): JobStepRow[] =>
+  steps.filter((step) => step.state === state);
+
+export const namesOf = (steps: readonly { name: string }[]): string[] => steps.map(({ name }) => name);
+
 /** For example "deployment 5e2b004b by Ada". */
 export function jobLabel({ kind, id, by, isHeld }: LockHolder): string {
   const held = isHeld ? ", which is held after a restore (see bulkhead jobs)" : "";
   return `${kind.replace("-", " ")} ${id.slice(0, 8)} by ${by}${held}`;
-}
-
-export function heldText(id: string): string {
-  return `The job is held, because it was restored from a backup. ${heldFix(id).fix}`;
-}
-
-/** Describes the job in an audit event. With `cluster`, a role that is limited to it can read the event. */
-export function jobDetail({ kind, title, steps }: JobRow): Record<string, unknown> {
-  const [cluster, ...others] = new Set(steps.flatMap(({ clusters }) => clusters));
-  return { kind, title, ...(cluster && others.length === 0 ? { cluster } : {}) };
 }

@@ -6,7 +6,7 @@ import type { Db, JobRow } from "@bulkhead/db";
 import type { Base } from "../../base/feature.ts";
 import { Mutex } from "../../base/mutex.ts";
 import { ClusterLocks, type LockTarget } from "./cluster-locks.ts";
-import type { Attempt, JobKind, LockHolder } from "./job-kind.ts";
+import type { JobKind, LockHolder } from "./job-kind.ts";
 import { jobWriter } from "./job-writer.ts";
 import { noRestore, type Restore, restoreSetting } from "./restores.ts";
 import { type JobServices, RunningJob } from "./running-job.ts";
@@ -114,6 +114,11 @@ export class JobRunner {
     return this.#running.get(id) ?? null;
   }
 
+  /** A running or finished job. */
+  async find(id: string): Promise<JobRow | null> {
+    return this.get(id)?.row ?? (await this.#db.jobs.get(id));
+  }
+
   /** Oldest first. */
   running(kind: JobRow["kind"]): RunningJob[] {
     return [...this.#running.values()].filter(({ row }) => row.kind === kind && row.state === "running");
@@ -161,7 +166,7 @@ export class JobRunner {
     );
   }
 
-  #start(rows: readonly JobRow[], attempt: Attempt): void {
+  #start(rows: readonly JobRow[], { isResumed }: { isResumed: boolean }): void {
     const jobs = rows.map((row) => new RunningJob(row, this.kind(row.kind), this.#services));
     // Steps that were running get their locks back before any waiting step, even one of an older job.
     for (const job of jobs) job.requestLocks("running");
@@ -169,7 +174,7 @@ export class JobRunner {
     for (const job of jobs) {
       job.isHeld = this.#restore.held.includes(job.row.id);
       this.#running.set(job.row.id, job);
-      const run = job.run(attempt).finally(() => {
+      const run = job.run(isResumed).finally(() => {
         this.#running.delete(job.row.id);
         this.#runs.delete(run);
       });

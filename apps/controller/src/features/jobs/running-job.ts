@@ -1,13 +1,12 @@
 /** Drives one job to its end. Every change is stored before it takes effect, so the next controller can continue from any point. */
 import type { AuditEvent } from "@bulkhead/core/audit";
-import type { Refusal } from "@bulkhead/core/fleet";
+import { type Refusal, render } from "@bulkhead/core/fleet";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import type { ChangeFeed } from "../../base/change-feed.ts";
 import { Mutex } from "../../base/mutex.ts";
 import type { ClusterLocks, LockRequest } from "./cluster-locks.ts";
 import {
-  type Attempt,
   type FinalState,
   ignoreCancel,
   isUnfinished,
@@ -17,6 +16,7 @@ import {
   type LockHolder,
   type NewStep,
   newSteps,
+  type StepResult,
   type StepWork,
   type WaitOptions,
 } from "./job-kind.ts";
@@ -70,14 +70,14 @@ export class RunningJob implements Job {
   }
 
   /** Resolves when the job has finished or the controller stops. Never rejects. */
-  async run({ isResumed }: Attempt): Promise<void> {
+  async run(isResumed: boolean): Promise<void> {
     const { stop, log } = this.#services;
     for (let failures = 0; this.row.state === "running" && !stop.aborted; ) {
       try {
         const stepCount = this.row.steps.length;
         if (this.isHeld) await this.until(() => !this.isHeld).catch(ignoreCancel);
         if (this.isHeld) await this.#abandon();
-        else await this.kind.run(this, { isResumed: isResumed || failures > 0 }).catch(ignoreCancel);
+        else await this.kind.run(this, isResumed || failures > 0).catch(ignoreCancel);
         await this.#mutex.run(async () => {
           // Steps that were added in the meantime need another run.
           if (this.row.steps.length === stepCount) await this.#finish();
@@ -126,7 +126,11 @@ export class RunningJob implements Job {
     return wasMet || (await isMet());
   }
 
-  async updateStep(step: JobStepRow, change: Partial<JobStepRow>): Promise<void> {
+  updateStep(step: JobStepRow, { message, ...change }: Partial<StepResult>): Promise<void> {
+    return this.#storeStep(step, { ...change, ...(message && { message: render(message) }) });
+  }
+
+  async #storeStep(step: JobStepRow, change: Partial<JobStepRow>): Promise<void> {
     const next = { ...step, ...change };
     if (!isUnfinished(next)) next.finishedAt = this.#services.clock.nowMs();
     const event = next.state === step.state ? null : this.kind.stepEvent?.(this, next);
@@ -176,7 +180,7 @@ export class RunningJob implements Job {
     for (const step of this.row.steps.filter(isUnfinished)) {
       const message = this.kind.leftBehind?.(step) ?? null;
       if (step.state === "running" || message !== null)
-        await this.updateStep(step, { state: "canceled", message });
+        await this.#storeStep(step, { state: "canceled", message: message && render(message) });
     }
   }
 
@@ -184,7 +188,7 @@ export class RunningJob implements Job {
     const isResumed = step.state === "running";
     try {
       if (!isResumed) await this.#startStep(step);
-      await this.updateStep(step, await work(step, { isResumed }));
+      await this.updateStep(step, await work(step, isResumed));
     } catch (error) {
       const isCanceled = error instanceof JobCanceled;
       if (step.state === "pending" && (isCanceled || this.kind.locking === "per-step"))
@@ -198,14 +202,14 @@ export class RunningJob implements Job {
     this.#requestLock(step);
     await this.until(() => this.blocker(step) === null);
     await this.#mutex.run(async () => this.#cancel.signal.throwIfAborted());
-    await this.updateStep(step, { state: "running", message: null, startedAt: this.#services.clock.nowMs() });
+    await this.#storeStep(step, { state: "running", message: null, startedAt: this.#services.clock.nowMs() });
   }
 
   async #finish(): Promise<void> {
     const { clock, log } = this.#services;
     const state = finalState(this.row);
     const { message, record } = await this.kind.conclude(this, state);
-    await this.#updateJob({ state, message, finishedAt: clock.nowMs() }, record);
+    await this.#updateJob({ state, message: message && render(message), finishedAt: clock.nowMs() }, record);
     for (const step of this.row.steps) this.#releaseLock(step);
     log.info({ job: this.row.id, kind: this.row.kind, state }, "job finished");
   }

@@ -2,52 +2,63 @@
 
 import type { Actor, JobStepView, JobView, Services } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
-import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, defineMessages, type Message, type Refusal, render } from "@bulkhead/core/fleet";
 import { cureBy } from "@bulkhead/core/problems";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
-import { eventBy, refusalDetail } from "../../base/audit-events.ts";
 import type { Base } from "../../base/feature.ts";
-import { heldText, isUnfinished, jobDetail, jobLabel } from "./job-kind.ts";
+import { jobEvent, refuse } from "./job-events.ts";
+import { type CancelRefusal, isUnfinished } from "./job-kind.ts";
 import type { JobRunner } from "./job-runner.ts";
+import { jobMessage } from "./messages.ts";
 import type { RunningJob } from "./running-job.ts";
 
+const say = defineMessages({
+  retrying: () => "Interrupted by an error and retrying. See the controller's log.",
+  "in-backup": () => "In progress when the backup was made.",
+  finished: () => ({ reason: "It is no longer running.", cure: "Check its result: bulkhead jobs" }),
+  canceling: (by: string) => ({ reason: `${by} has already canceled it.`, cure: "Wait for it to stop." }),
+  child: (parentId: string) => ({
+    reason: `It is part of job ${parentId.slice(0, 8)}.`,
+    cure: "Cancel that job instead.",
+  }),
+  "cannot-cancel": (id: string, why: CancelRefusal) =>
+    createRefusal("B-job-cancel", [], {
+      message: `Job ${id.slice(0, 8)} cannot be canceled`,
+      ...render(why),
+    }),
+  "not-held": ({ id, parentId }: JobRow) =>
+    createRefusal("B-job-resume", [], {
+      message: `Job ${id.slice(0, 8)} cannot be resumed`,
+      reason:
+        parentId === null ? "It is not held after a restore." : `It is part of job ${parentId.slice(0, 8)}.`,
+      ...cureBy("Check its state", { kind: "show", what: "job", name: parentId ?? id }),
+    }),
+});
+
 export function jobsService({ db, clock }: Pick<Base, "db" | "clock">, runner: JobRunner): Services["jobs"] {
-  const view = (row: JobRow): JobView => {
-    const job = runner.get(row.id);
-    return { ...jobView(row, runner), ...runner.kind(row.kind).details?.(job?.row ?? row) };
-  };
-  const find = async (id: string) => runner.get(id)?.row ?? (await db.jobs.get(id));
+  const view = (row: JobRow): JobView => jobView(runner.get(row.id)?.row ?? row, runner);
   const control =
     (action: string, apply: (row: JobRow, event: AuditEvent) => Promise<Refusal | null>) =>
     async (actor: Actor, id: string): Promise<JobView | { refusals: Refusal[] } | null> => {
-      const row = await find(id);
+      const row = await runner.find(id);
       if (!row) return null;
-      const object = { kind: "job", name: id };
-      const event = eventBy(actor, {
-        at: clock.nowMs(),
-        action,
-        object,
-        outcome: "done",
-        detail: jobDetail(row),
-      });
+      const event = jobEvent(row, actor, { at: clock.nowMs(), action });
       const refusal = await apply(row, event);
-      if (!refusal) return view(row);
-      const detail = { ...event.detail, ...refusalDetail([refusal]) };
-      await db.audit.append({ ...event, outcome: "refused", detail });
-      return { refusals: [refusal] };
+      return refusal ? await refuse(db, event, [refusal]) : view(row);
     };
   return {
     list: async (query) => (await db.jobs.list(query)).map(view),
     async get(id) {
-      const row = await find(id);
+      const row = await runner.find(id);
       return row && view(row);
     },
     cancel: control("job.cancel", async (row, event) => {
       const job = runner.get(row.id);
-      return job ? await runner.cancel(job, event, () => cancelRefusal(job, runner)) : notRunning(row);
+      const refusal = () => cancelRefusal(row, runner);
+      return job ? await runner.cancel(job, event, refusal) : refusal();
     }),
     resume: control("job.resume", async (row, event) =>
-      (await runner.release(row.id, event)) ? null : notHeld(row),
+      (await runner.release(row.id, event)) ? null : render(say("not-held", row)),
     ),
   };
 }
@@ -56,74 +67,53 @@ const heldCancelEffect =
   "The job ends, and nothing is sent to any machine. What it has already changed stays as it is.";
 
 function jobView(stored: JobRow, runner: JobRunner): JobView {
-  const running = runner.get(stored.id);
-  const { input: _input, steps, ...row } = running?.row ?? stored;
-  const job = row.state === "running" ? running : null;
+  const { input: _input, steps, ...row } = stored;
+  const kind = runner.kind(row.kind);
+  const job = row.state === "running" ? runner.get(row.id) : null;
   return {
     ...row,
-    message: job?.isRetrying
-      ? "Interrupted by an error and retrying. See the controller's log."
-      : row.message,
-    ...(job?.isHeld && row.canceledBy === null && { isHeld: true, message: heldText(row.id) }),
+    message: job?.isRetrying ? render(say("retrying")) : row.message,
+    ...(job?.isHeld &&
+      row.canceledBy === null && { isHeld: true, message: render(jobMessage("held", row.id)) }),
     cancel: job && {
-      effect: job.isHeld ? heldCancelEffect : job.kind.cancelEffect,
-      refusal: cancelRefusal(job, runner),
+      effect: job.isHeld ? heldCancelEffect : kind.cancelEffect,
+      refusal: cancelRefusal(stored, runner),
     },
     steps: steps.map((step) => {
       // The step of canceled maintenance stays pending.
       const isStopped = row.state === "running" ? step.state === "failed" : step.state !== "done";
-      const actions = (isStopped && runner.kind(row.kind).actions?.(step)) || [];
+      const actions = (isStopped && kind.actions?.(step)) || [];
       return { ...stepView(step, job), ...(actions.length > 0 && { actions }) };
     }),
+    ...kind.details?.(stored),
   };
 }
 
 function stepView(step: JobStepRow, job: RunningJob | null): JobStepView {
   const { name, clusters, state, message, startedAt, finishedAt } = step;
   const view = { name, clusters, state, message, startedAt, finishedAt };
-  if (!job || !isUnfinished(step)) return view;
-  if (job.isHeld)
-    return state === "running"
-      ? { ...view, state: "blocked", message: "In progress when the backup was made." }
-      : view;
-  const blocker = job.blocker(step);
-  if (blocker) return { ...view, state: "queued", message: `Queued behind ${jobLabel(blocker)}.` };
-  const status = job.kind.status(job, step);
-  return status ? { ...view, state: status.isBlocked ? "blocked" : state, message: status.text } : view;
-}
-
-function cancelRefusal(job: RunningJob, runner: JobRunner): Refusal | null {
-  const { row, kind } = job;
-  if (row.state !== "running") return notRunning(row);
-  if (row.canceledBy !== null)
-    return cannotCancel(row, {
-      reason: `${row.canceledBy} has already canceled it.`,
-      cure: "Wait for it to stop.",
-    });
-  if (runner.held().includes(job)) return null;
-  if (row.parentId !== null)
-    return cannotCancel(row, {
-      reason: `It is part of job ${row.parentId.slice(0, 8)}.`,
-      cure: "Cancel that job instead.",
-    });
-  const why = kind.cancelRefusal?.(job);
-  return why ? cannotCancel(row, why) : null;
-}
-
-function notRunning(row: JobRow): Refusal {
-  return cannotCancel(row, { reason: "It is no longer running.", cure: "Check its result: bulkhead jobs" });
-}
-
-function cannotCancel({ id }: JobRow, why: Pick<Refusal, "reason" | "cure">): Refusal {
-  const message = `Job ${id.slice(0, 8)} cannot be canceled`;
-  return createRefusal("B-job-cancel", [], { message, ...why });
-}
-
-function notHeld({ id, parentId }: JobRow): Refusal {
-  return createRefusal("B-job-resume", [], {
-    message: `Job ${id.slice(0, 8)} cannot be resumed`,
-    reason:
-      parentId === null ? "It is not held after a restore." : `It is part of job ${parentId.slice(0, 8)}.`,
-    ...cureBy("Check its state", { kind: "show", what: "job", name: parentId ?? id }),
+  const showAs = (shown: JobStepView["state"], text: Message) => ({
+    ...view,
+    state: shown,
+    message: render(text),
   });
+  if (!job || !isUnfinished(step)) return view;
+  if (job.isHeld) return state === "running" ? showAs("blocked", say("in-backup")) : view;
+  const blocker = job.blocker(step);
+  if (blocker) return showAs("queued", jobMessage("queued", blocker));
+  const status = job.kind.status(job, step);
+  return status ? showAs(status.isBlocked ? "blocked" : state, status.text) : view;
+}
+
+function cancelRefusal({ id }: JobRow, runner: JobRunner): Refusal | null {
+  const why = whyNotCancel(runner.get(id), runner);
+  return why && render(say("cannot-cancel", id, why));
+}
+
+function whyNotCancel(job: RunningJob | null, runner: JobRunner): CancelRefusal | null {
+  if (job?.row.state !== "running") return say("finished");
+  const { canceledBy, parentId } = job.row;
+  if (canceledBy !== null) return say("canceling", canceledBy);
+  if (runner.held().includes(job)) return null;
+  return parentId === null ? (job.kind.cancelRefusal?.(job) ?? null) : say("child", parentId);
 }

@@ -17,12 +17,12 @@ interface Uses {
 }
 
 export async function startKeyRotation(
-  { db, clock }: Base,
+  base: Base,
   { nodes: { hub }, jobs: { runner }, deployments: { applier } }: Uses,
 ): Promise<KeyRotationFeature> {
-  await importRotations({ ...applier, db }, clock.nowMs());
+  await importRotations(base, applier.clusterSecrets);
   const options = { applier, runner, isOnline: (node: string) => hub.isOnline(node) };
-  const rotations = new KeyRotations(options, await db.jobs.latest("key-rotation"));
+  const rotations = new KeyRotations(options, await base.db.jobs.latest("key-rotation"));
   runner.register(rotations);
   return { rotations };
 }

@@ -1,3 +1,4 @@
+import { render } from "@bulkhead/core/fleet";
 import { describe, expect, it } from "vitest";
 import {
   blockedReason,
@@ -42,18 +43,18 @@ describe("unconfirmedHosts", () => {
 
 describe("blockedReason", () => {
   it("reports an offline host immediately, and an unresponsive one after a while", () => {
-    expect(blockedReason([host("web-3", { isOnline: false })], step(), 0)).toMatch(
+    expect(render(blockedReason([host("web-3", { isOnline: false })], step(), 0)!)).toMatch(
       /^web-3 is not connected: .*Hosts sign with the old key until all of them have the new one/,
     );
     const silent = [host("web-2", { applied: 4 })];
     expect(blockedReason(silent, step({ phase: "sign" }), 5_000)).toBeNull();
-    expect(blockedReason(silent, step({ phase: "sign" }), 20_000)).toContain("journalctl");
+    expect(render(blockedReason(silent, step({ phase: "sign" }), 20_000)!)).toContain("journalctl");
   });
 
   it("explains why a host refused its bundle, and how to fix it", () => {
     const texts = { message: "Pacemaker runs here", reason: "r", cure: "Stop it." };
     const refusal = { rule: "R3", severity: "error" as const, objects: [], ...texts };
-    expect(blockedReason([host("web-2", { applied: 4, refusal })], step(), 20_000)).toContain(
+    expect(render(blockedReason([host("web-2", { applied: 4, refusal })], step(), 20_000)!)).toContain(
       "web-2 refused its bundle (R3: Pacemaker runs here). Stop it.",
     );
   });
@@ -61,7 +62,7 @@ describe("blockedReason", () => {
   it("points to a halted deployment, which a retry never bypasses", () => {
     const halted = host("web-2", { applied: 5, desired: 6 });
     expect(waiting(step(), { "web-2": halted })).toEqual(["web-2"]);
-    expect(blockedReason([halted], step(), 20_000)).toContain("apply the fleet file again");
+    expect(render(blockedReason([halted], step(), 20_000)!)).toContain("apply the fleet file again");
     expect(mayRetry(halted, step())).toBe(false);
     expect(mayRetry(host("web-2", { applied: 4 }), step())).toBe(true);
     expect(mayRetry(host("web-2", { applied: 4, isOnline: false }), step())).toBe(false);
@@ -69,7 +70,9 @@ describe("blockedReason", () => {
 });
 
 it("refuses to start while a host is offline or has an older policy", () => {
-  const refusal = rotationRefusal("web", hosts({ "web-1": { isOnline: false }, "web-3": { applied: 4 } }));
+  const refusal = render(
+    rotationRefusal("web", hosts({ "web-1": { isOnline: false }, "web-3": { applied: 4 } }))!,
+  );
   expect(refusal?.message).toBe(
     "The heartbeat key of web cannot be changed now: web-1 is not connected, and web-3 has not accepted the current policy",
   );

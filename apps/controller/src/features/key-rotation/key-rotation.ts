@@ -4,23 +4,25 @@
  */
 
 import type { Actor, KeyRotation } from "@bulkhead/api";
-import { formatList, type Refusal } from "@bulkhead/core/fleet";
-import { asCure, heldFix } from "@bulkhead/core/problems";
+import { type Message, paragraph, type Refusal, render, verbatim } from "@bulkhead/core/fleet";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
-import { eventBy, refusalDetail, systemEvent } from "../../base/audit-events.ts";
+import { eventBy, systemEvent } from "../../base/audit-events.ts";
 import { wlbsPolicyOf } from "../../base/plan-clusters.ts";
+import { refuse } from "../jobs/job-events.ts";
 import {
+  type CancelRefusal,
   type Conclusion,
   type FinalState,
   hasFailed,
   isUnfinished,
   type Job,
   type JobKind,
-  jobLabel,
   type StepStatus,
 } from "../jobs/job-kind.ts";
-import { rotationRefusal, stillCanceling } from "./host-progress.ts";
+import { jobMessage } from "../jobs/messages.ts";
+import { rotationRefusal } from "./host-progress.ts";
+import { say } from "./messages.ts";
 import { jobForKeys, keyIdOf } from "./rotation-job.ts";
 import { hostsOf, type RotationOptions, RotationStep, rotationEvent } from "./rotation-step.ts";
 
@@ -46,14 +48,9 @@ export class KeyRotations implements JobKind {
     return applier.bundleMutex.run(async () => {
       const [running, view] = [this.#currentStep(cluster), this.view(cluster)];
       const refusal = this.#refusal(cluster);
-      await db.audit.append(
-        eventBy(actor, {
-          ...rotationEvent(cluster, clock.nowMs()),
-          outcome: refusal ? "refused" : "done",
-          detail: refusal ? refusalDetail([refusal]) : { step: running?.progress.phase ?? "add" },
-        }),
-      );
-      if (refusal) return { refusals: [refusal] };
+      const event = eventBy(actor, { ...rotationEvent(cluster, clock.nowMs()), outcome: "done", detail: {} });
+      if (refusal) return await refuse(db, event, [render(refusal)]);
+      await db.audit.append({ ...event, detail: { step: running?.progress.phase ?? "add" } });
       if (running && view) {
         running.retryNow();
         return view;
@@ -72,8 +69,11 @@ export class KeyRotations implements JobKind {
     if (!row || (row.state !== "running" && row.state !== "done")) return null;
     const rotation = { keyId: keyIdOf(row), startedAt: row.startedAt, by: row.by };
     const step = this.#currentStep(cluster);
-    if (step)
-      return { ...rotation, step: step.progress.phase, stepSince: step.progress.since, ...step.status() };
+    if (step) {
+      const { waitingFor, why, queue } = step.status();
+      const texts = { why: why && render(why), ...(queue && { queue: render(queue) }) };
+      return { ...rotation, step: step.progress.phase, stepSince: step.progress.since, waitingFor, ...texts };
+    }
     const stepSince = row.steps.at(-1)?.finishedAt ?? row.startedAt;
     // A restored database may not know of a later rotation.
     const [signingKeyId] = this.#options.applier.clusterSecrets.heartbeatKeyIds(cluster);
@@ -93,66 +93,48 @@ export class KeyRotations implements JobKind {
     if (step.state !== "running") return null;
     const { waitingFor, why, queue } = this.#stepOf(job, step).status();
     if (why !== null) return { text: why, isBlocked: true };
-    return waitingFor.length === 0
-      ? null
-      : { text: queue ?? `Waiting for ${formatList(waitingFor)} to confirm.` };
+    return waitingFor.length === 0 ? null : { text: queue ?? say("waiting", waitingFor) };
   }
 
   /** Discarding the new key is safe only while no host can have been told to sign with it. */
-  cancelRefusal({ row }: Job): Pick<Refusal, "reason" | "cure"> | null {
+  cancelRefusal({ row }: Job): CancelRefusal | null {
     const [signingKeyId] = this.#options.applier.clusterSecrets.heartbeatKeyIds(row.subject);
-    if (row.steps[0]?.state !== "done" && signingKeyId !== keyIdOf(row)) return null;
-    return {
-      reason: "Hosts may already be signing with the new key, so discarding it could interrupt heartbeats.",
-      cure: "Let the rotation finish. If a host is blocking it, reconnect that host or remove it from the fleet file.",
-    };
+    return row.steps[0]?.state === "done" || signingKeyId === keyIdOf(row) ? say("may-be-signing") : null;
   }
 
   async conclude({ row, isHeld }: Job, state: FinalState): Promise<Conclusion> {
     const { fleetCache, clock, clusterSecrets, bundleMutex } = this.#options.applier;
     const { subject: cluster } = row;
     const keyId = keyIdOf(row);
+    const canceled = jobMessage("canceled", row.canceledBy);
     if (isHeld) this.#latest.set(cluster, row);
     // Hosts may have begun to sign with the new key after the backup.
-    if (state === "canceled" && isHeld)
-      return {
-        message: `Canceled by ${row.canceledBy}. No key was discarded. To finish the rotation, start it again.`,
-      };
-    if (state === "failed") return { message: row.steps.find(hasFailed)?.message ?? null };
+    if (state === "canceled" && isHeld) return { message: paragraph(canceled, say("keys-kept")) };
+    if (state === "failed") return { message: verbatim(row.steps.find(hasFailed)?.message) };
     if (state === "canceled") {
       await bundleMutex.run(async () => {
         const ids = clusterSecrets.heartbeatKeyIds(cluster);
         const kept = ids.filter((id, index) => index === 0 || id !== keyId);
         await clusterSecrets.keepHeartbeatKeys(cluster, kept);
       });
-      return {
-        message: `Canceled by ${row.canceledBy}. Key ${keyId} was discarded before any host signed with it. Hosts that were sent it still accept it until their next policy.`,
-      };
+      return { message: paragraph(canceled, say("key-discarded", keyId)) };
     }
     const event = systemEvent({
       ...rotationEvent(cluster, clock.nowMs()),
       outcome: "done",
       detail: { step: "done" },
     });
-    const message = wlbsPolicyOf(fleetCache, cluster)
-      ? `All hosts use key ${keyId}.`
-      : "The cluster was removed.";
+    const message = wlbsPolicyOf(fleetCache, cluster) ? say("done", keyId) : say("cluster-removed");
     return { message, record: { event } };
   }
 
-  #refusal(cluster: string): Refusal | null {
+  #refusal(cluster: string): Message<Refusal> | null {
     const latest = this.#latest.get(cluster);
-    if (latest?.state === "running" && latest.canceledBy !== null) return stillCanceling(cluster);
-    if (latest && this.#options.runner.get(latest.id)?.isHeld)
-      return {
-        ...stillCanceling(cluster),
-        message: `An earlier key rotation of ${cluster} is held`,
-        reason: "It was restored from a backup.",
-        ...asCure(heldFix(latest.id)),
-      };
+    if (latest?.state === "running" && latest.canceledBy !== null) return say("still-canceling", cluster);
+    if (latest && this.#options.runner.get(latest.id)?.isHeld) return say("earlier-held", cluster, latest.id);
     if (this.#currentStep(cluster)) return null;
     const holder = this.#options.runner.lockHolder({ clusters: [cluster], nodes: [] });
-    return rotationRefusal(cluster, hostsOf(this.#options, cluster), holder && jobLabel(holder));
+    return rotationRefusal(cluster, hostsOf(this.#options, cluster), holder);
   }
 
   #currentStep(cluster: string): RotationStep | null {

@@ -1,15 +1,11 @@
 /** The job of a key rotation, with one step per phase. It stores key IDs only. The keys stay in `ClusterSecrets`. */
-import type { Db, JobRow, JobStepRow } from "@bulkhead/db";
-import type { FleetCache } from "../../base/fleet-cache.ts";
+import type { JobRow, JobStepRow } from "@bulkhead/db";
+import type { Base } from "../../base/feature.ts";
 import { wlbsClusters } from "../../base/plan-clusters.ts";
 import { newJob } from "../jobs/job-kind.ts";
 import type { ClusterSecrets, LegacyRotation } from "../secrets/cluster-secrets.ts";
 
-const stepNames = {
-  add: "Accept the new key",
-  sign: "Sign with the new key",
-  drop: "Delete the old key",
-};
+const stepNames = { add: "Accept the new key", sign: "Sign with the new key", drop: "Delete the old key" };
 const phases = ["add", "sign", "drop"] as const;
 export type Phase = (typeof phases)[number];
 
@@ -73,12 +69,8 @@ export function jobForKeys(
  * running job. The latter happens after a crash between storing key and job, or when only the database was restored.
  */
 export async function importRotations(
-  {
-    db,
-    fleetCache,
-    clusterSecrets,
-  }: { db: Pick<Db, "jobs">; fleetCache: FleetCache; clusterSecrets: ClusterSecrets },
-  now: number,
+  { db, fleetCache, clock }: Base,
+  clusterSecrets: ClusterSecrets,
 ): Promise<void> {
   const latest = new Map((await db.jobs.latest("key-rotation")).map((job) => [job.subject, job]));
   const store = async (job: JobRow) => {
@@ -94,6 +86,6 @@ export async function importRotations(
     // A rotation that was canceled after a restore keeps both keys.
     const isCanceled = job?.state === "canceled" && keyIdOf(job) === Math.max(...keyIds);
     if (keyIds.length > 1 && job?.state !== "running" && !isCanceled)
-      await store(jobForKeys(cluster, keyIds, { by: "controller", now }));
+      await store(jobForKeys(cluster, keyIds, { by: "controller", now: clock.nowMs() }));
   }
 }

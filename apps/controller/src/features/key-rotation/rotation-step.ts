@@ -1,16 +1,18 @@
 /** One step of a key rotation: changes the stored keys, deploys them to the hosts, and waits until every host has confirmed. */
 import { randomUUID } from "node:crypto";
 import type { AuditEvent } from "@bulkhead/core/audit";
-import { isSameJson } from "@bulkhead/core/fleet";
+import { isSameJson, type Message, render } from "@bulkhead/core/fleet";
 import type { JobStepRow } from "@bulkhead/db";
 import { systemEvent } from "../../base/audit-events.ts";
 import { wlbsPolicyOf } from "../../base/plan-clusters.ts";
 import { type Applier, bundlesFor } from "../deployments/apply.ts";
 import { storeRollout } from "../deployments/rollout-job.ts";
 import { queueOf } from "../deployments/views.ts";
-import { heldText, type Job, jobLabel, type StepResult } from "../jobs/job-kind.ts";
+import type { Job, StepResult } from "../jobs/job-kind.ts";
 import type { JobRunner } from "../jobs/job-runner.ts";
+import { jobMessage } from "../jobs/messages.ts";
 import { blockedReason, type HostProgress, isBehind, mayRetry, unconfirmedHosts } from "./host-progress.ts";
+import { say } from "./messages.ts";
 import { keyIdOf, keyIdsIn, progressOf, type StepProgress } from "./rotation-job.ts";
 
 /** A bundle that was refused, not confirmed or held back by a halted wave is issued again, with exponential backoff. */
@@ -47,7 +49,7 @@ export class RotationStep {
     const keyId = keyIdOf(this.#job.row);
     // Possible if only the database was restored.
     if (Math.max(...clusterSecrets.heartbeatKeyIds(this.#cluster)) !== keyId)
-      return { state: "failed", message: `Key ${keyId} is no longer the cluster's newest key.` };
+      return { state: "failed", message: say("key-replaced", keyId) };
     // No plan may become active between checking the hosts and issuing their bundles, which would carry it past its canary.
     await this.#job.until(() => bundleMutex.run(() => this.#advance()));
     return { state: "done" };
@@ -62,12 +64,12 @@ export class RotationStep {
   }
 
   /** The hosts that have not confirmed, why they block the step, and the other job that it is queued behind. */
-  status(): { waitingFor: string[]; why: string | null; queue?: string } {
+  status(): { waitingFor: string[]; why: Message | null; queue: Message | null } {
     const { applier, runner } = this.#options;
     const { progress } = this;
     const now = applier.clock.nowMs();
     const waiting = unconfirmedHosts(hostsOf(this.#options, this.#cluster), progress);
-    if (this.#job.isHeld) return { waitingFor: [], why: heldText(this.#job.row.id) };
+    if (this.#job.isHeld) return { waitingFor: [], why: jobMessage("held", this.#job.row.id), queue: null };
     const isQueued = waiting.some(
       ({ node }) => queueOf(runner.get(applier.bundles.of(node)?.deploymentId ?? ""))?.isQueued,
     );
@@ -76,12 +78,8 @@ export class RotationStep {
     const why = blockedReason(waiting, { ...progress, since: Math.max(progress.since, this.#queuedAt) }, now);
     const holder = isQueued ? this.#lockHolder() : null;
     // Briefly waiting for the previous step's deployment is normal.
-    const isOtherJob = holder !== null && holder.parentId !== this.#job.row.id;
-    return {
-      waitingFor: waiting.map(({ node }) => node),
-      why,
-      ...(isOtherJob ? { queue: `Queued behind ${jobLabel(holder)}.` } : {}),
-    };
+    const queue = holder && holder.parentId !== this.#job.row.id ? jobMessage("queued", holder) : null;
+    return { waitingFor: waiting.map(({ node }) => node), why, queue };
   }
 
   /** Resolves to true once every host has confirmed. */
@@ -162,7 +160,7 @@ export class RotationStep {
     const { waitingFor, why } = this.status();
     const blocking = why === null ? "" : waitingFor.join();
     if (why !== null && blocking !== this.#audited)
-      await this.#options.applier.db.audit.append(this.#event("failed", { waitingFor, why }));
+      await this.#options.applier.db.audit.append(this.#event("failed", { waitingFor, why: render(why) }));
     this.#audited = blocking;
   }
 

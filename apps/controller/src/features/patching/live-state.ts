@@ -2,6 +2,7 @@
 
 import { patchRuns } from "@bulkhead/core/fields";
 import {
+  defect,
   hostState,
   type Machine,
   type MachineState,
@@ -79,9 +80,8 @@ export function machineOf(options: LiveStateOptions, name: string): Machine | nu
   const isReporting = live.isFresh(live.get(name), clock.nowMs());
   const state = isReporting ? stateOf(options, name, policy) : unknownState;
   // A keepalived that ran before a reboot must run again before the next machine is taken.
-  const stopped = inventory?.keepalived?.state === "enabled" && {
-    keepalived: `keepalived is not running on ${name}.`,
-  };
+  const isStopped = inventory?.keepalived?.state === "enabled";
+  const isSwitching = isReporting && inventory?.keepalived?.isSwitching;
   return {
     name,
     machineId: row.machineId,
@@ -93,23 +93,23 @@ export function machineOf(options: LiveStateOptions, name: string): Machine | nu
     canPatch: inventory?.understands?.includes(patchRuns) ?? false,
     hasForeignPair: Boolean(inventory?.foreignPair),
     keepalived: keepalivedVips(options, name, inventory),
-    operation:
-      isReporting && inventory?.keepalived?.isSwitching
-        ? "the keepalived switch"
-        : membershipChange(options, members),
+    operation: isSwitching ? { verb: "switch" } : membershipChange(options, members),
     ...state,
-    defects: { ...state.defects, ...stopped },
+    defects: { ...state.defects, ...(isStopped && { keepalived: defect("keepalived-stopped", name) }) },
   };
 }
 
 /** From the reports, because such an operation outlives the controller, and can be started on a node. */
-function membershipChange({ live, clock }: LiveStateOptions, members: readonly string[]): string | null {
+function membershipChange(
+  { live, clock }: LiveStateOptions,
+  members: readonly string[],
+): Machine["operation"] {
   for (const node of members) {
     const entry = live.get(node);
     if (!live.isFresh(entry, clock.nowMs()) || entry.status.service !== "mscs") continue;
     for (const { state, order } of entry.status.mscs.acts)
       if (state === "running" && (order.verb === "evict" || order.verb === "rebuild"))
-        return `the ${order.verb === "evict" ? "eviction" : "rebuild"} of ${order.object.name}`;
+        return { verb: order.verb, node: order.object.name };
   }
   return null;
 }

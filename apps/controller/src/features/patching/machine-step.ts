@@ -1,6 +1,7 @@
 /** One step of a patch run: asks core what to do with the machine, and does it, until core ends the step. */
 
-import { interruptionsText } from "@bulkhead/core/history";
+import { paragraph, usersOf, verbatim } from "@bulkhead/core/fleet";
+import { interruptionOf, interruptionsText } from "@bulkhead/core/history";
 import {
   type Action,
   advance,
@@ -13,14 +14,17 @@ import {
   type UpdateReport,
   type Watch,
 } from "@bulkhead/core/patching";
-import { allows, coversCluster, type Grant } from "@bulkhead/core/people";
+import { allows } from "@bulkhead/core/people";
+import { linksOf } from "@bulkhead/core/services";
 import type { Db, JobRow, JobStepRow } from "@bulkhead/db";
 import type { Health } from "../../base/health.ts";
 import type { Job, StepResult, StepStatus } from "../jobs/job-kind.ts";
 import { type CredentialsOptions, currentGrant } from "../people/credentials.ts";
-import { type InterruptionOptions, interruptionsOf } from "./interruptions.ts";
-import { machineOf, patchFleet } from "./live-state.ts";
+import type { PeriodLog } from "../service-history/period-log.ts";
+import { type LiveStateOptions, machineOf, patchFleet } from "./live-state.ts";
 import { MachineWatch, type MachineWatchOptions } from "./machine-watch.ts";
+import { say } from "./messages.ts";
+import { isWithin } from "./new-run.ts";
 import {
   type ActionTarget,
   type NodeCommandOptions,
@@ -28,9 +32,10 @@ import {
   readReport,
   sendAction,
 } from "./node-commands.ts";
-import { dataOf, inputOf, runStateOf } from "./stored-run.ts";
+import { dataOf, inputOf, type RunInput, runStateOf } from "./stored-run.ts";
 
-export interface MachineStepOptions extends InterruptionOptions, NodeCommandOptions, MachineWatchOptions {
+export interface MachineStepOptions extends LiveStateOptions, NodeCommandOptions, MachineWatchOptions {
+  periods: Pick<PeriodLog, "recorded">;
   health: Pick<Health, "message">;
   db: Pick<Db, "jobs"> & CredentialsOptions["db"];
 }
@@ -38,7 +43,6 @@ export interface MachineStepOptions extends InterruptionOptions, NodeCommandOpti
 export interface MachineStep {
   job: Job;
   step: JobStepRow;
-  onStatus(status: StepStatus): void;
 }
 
 /** The parts of a step that differ between a patch run and a drill. */
@@ -54,17 +58,27 @@ export interface MachineWork {
 /** For deadlines, and for what only a query shows, such as the end of an update. */
 const pollMs = 1_000;
 
+/** What each running step is waiting for. */
+const statuses = new WeakMap<JobStepRow, StepStatus>();
+
+export function machineStatus({ job, step }: MachineStep, now: number): StepStatus | null {
+  if (step.state === "running") return statuses.get(step) ?? { text: say("checking") };
+  const verdict = runVerdict(runStateOf(job.row), now);
+  return verdict.kind === "wait" ? verdict : null;
+}
+
 export async function runMachine(
   options: MachineStepOptions,
-  { job, step, onStatus }: MachineStep,
+  { job, step }: MachineStep,
   work: MachineWork = patchWork(options, step),
 ): Promise<StepResult> {
   const { clock } = options;
   const { row } = job;
   const { settings, actor, within } = inputOf(row);
-  if (!dataOf(step).progress && !mayOperate(await currentGrant(options, actor), step.clusters)) {
-    const message = `${actor.name}, who started this run, may no longer operate ${step.name}.`;
-    return { state: "refused", message };
+  if (!dataOf(step).progress) {
+    const grant = await currentGrant(options, actor);
+    if (!grant || !allows(grant, "operate") || !isWithin(grant.clusters, step.clusters))
+      return { state: "refused", message: say("not-allowed", actor.name, step.name) };
   }
   const fixed = {
     settings,
@@ -91,7 +105,7 @@ export async function runMachine(
     );
   });
   try {
-    return await carryOut(options, { job, step, onStatus }, { work, watch });
+    return await carryOut(options, { job, step }, { work, watch });
   } finally {
     watch.stop();
   }
@@ -99,7 +113,7 @@ export async function runMachine(
 
 async function carryOut(
   options: MachineStepOptions,
-  { job, step, onStatus }: MachineStep,
+  { job, step }: MachineStep,
   { work, watch }: { work: MachineWork; watch: MachineWatch },
 ): Promise<StepResult> {
   const { settings, actor } = inputOf(job.row);
@@ -108,7 +122,7 @@ async function carryOut(
     const { progress } = data;
     await work.prepare();
     const machine = machineOf(options, step.name);
-    if (!machine) return { state: progress ? "failed" : "skipped", message: `${step.name} was removed.` };
+    if (!machine) return { state: progress ? "failed" : "skipped", message: say("removed", step.name) };
     // Replacing the machine may be the purpose of its maintenance.
     const { machineId = machine.machineId } = progress && settings.update === "manual" ? machine : data;
     const change = changeSince({ machineId, role: data.role, clusters: step.clusters }, machine);
@@ -116,7 +130,7 @@ async function carryOut(
     const fault = progress || job.row.canceledBy !== null ? null : options.health.message;
     // A controller that cannot store its state might not be able to return the machine.
     if (fault !== null) {
-      onStatus({ text: fault, isBlocked: true });
+      statuses.set(step, { text: verbatim(fault), isBlocked: true });
       await job.until(() => false, { withinMs: pollMs, ignoresCancel: true });
       continue;
     }
@@ -126,26 +140,14 @@ async function carryOut(
         return await resultOf(options, { job, step }, decision);
       case "store": {
         const more = await work.beforeStore?.(decision.progress);
-        await job.updateStep(step, {
-          data: {
-            ...(!progress && { takenAt: options.clock.nowMs() }),
-            ...data,
-            ...more,
-            progress: decision.progress,
-          },
-        });
+        const taken = !progress && { takenAt: options.clock.nowMs() };
+        await job.updateStep(step, { data: { ...taken, ...data, ...more, progress: decision.progress } });
         break;
       }
       case "send": {
         const { action, group } = decision;
-        const target = {
-          machine,
-          settings,
-          actor,
-          group,
-          jobId: job.row.id,
-          bootId: progress?.bootId ?? null,
-        };
+        const bootId = progress?.bootId ?? null;
+        const target = { machine, settings, actor, group, jobId: job.row.id, bootId };
         const { warnings = [], ...outcome } = await work.send(action, target);
         watch.replied({ ...outcome, action, group, at: options.clock.nowMs() });
         if (warnings.length > 0)
@@ -155,7 +157,7 @@ async function carryOut(
         break;
       }
       default:
-        if (decision) onStatus({ text: decision.text, isBlocked: decision.isBlocked });
+        if (decision) statuses.set(step, decision);
         // Core decides what a cancellation means in each phase.
         await job.until(() => watch.isDue, { withinMs: pollMs, ignoresCancel: true });
     }
@@ -164,21 +166,30 @@ async function carryOut(
 
 async function resultOf(
   options: MachineStepOptions,
-  { job: { row }, step }: Pick<MachineStep, "job" | "step">,
+  { job: { row }, step }: MachineStep,
   { state, message, isLeftOut }: Extract<Decision, { kind: "end" }>,
 ): Promise<StepResult> {
   const { warnings = [], ...data } = dataOf(step);
-  const interruptions = await interruptionsOf(options, step, inputOf(row).within);
+  const interruptions = await interruptionsOf(options, step, inputOf(row));
   // A drill's report has a table of them.
   const cost = row.kind === "drill" ? null : interruptionsText(interruptions);
-  return {
-    state,
-    message: [message, ...warnings, cost].join(" ").trim(),
-    data: { ...data, isLeftOut, interruptions },
-  };
+  const more = [...warnings, cost].map(verbatim);
+  return { state, message: paragraph(message, ...more), data: { ...data, isLeftOut, interruptions } };
+}
+
+/** What the step has cost the clients of its machine's services, and of the services that use those. */
+async function interruptionsOf(options: MachineStepOptions, step: JobStepRow, { within }: RunInput) {
+  const { progress, takenAt = step.startedAt } = dataOf(step);
+  if (!progress || takenAt === null) return [];
+  const users = usersOf(linksOf(patchFleet(options, within).services), progress.served);
+  const range = { from: takenAt, to: options.clock.nowMs() };
+  const records = await options.periods.recorded([...progress.served, ...users], range);
+  return [...records].map(([service, { periods }]) => interruptionOf(service, periods, range));
 }
 
 function patchWork(options: MachineStepOptions, step: JobStepRow): MachineWork {
+  // The step of maintenance runs again after the admin's work.
+  statuses.delete(step);
   let storedOutput = "";
   let report: UpdateReport | null = null;
   return {
@@ -199,12 +210,4 @@ function knownFaults({ steps }: JobRow): string[] | null {
   const done = steps.filter(({ state }) => state === "done");
   const last = done.toSorted((a, b) => (a.finishedAt ?? 0) - (b.finishedAt ?? 0)).at(-1);
   return (last && dataOf(last).progress?.known) ?? null;
-}
-
-/** A machine in no cluster needs a role for the whole fleet. */
-function mayOperate(grant: Grant | null, clusters: readonly string[]): boolean {
-  if (!grant || !allows(grant, "operate")) return false;
-  return (
-    grant.clusters === null || (clusters.length > 0 && clusters.every((name) => coversCluster(grant, name)))
-  );
 }

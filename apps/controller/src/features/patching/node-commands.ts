@@ -1,12 +1,13 @@
 /** Carries out the actions that core decides on. Drains and pauses go through the normal commands, with their checks and audit events. */
 import { stripVTControlCharacters } from "node:util";
 import type { Actor, Missing, Services } from "@bulkhead/api";
-import { escapeControls, type Refusal, refusalLine } from "@bulkhead/core/fleet";
+import { escapeControls, type ProgramOutput, paragraph, type Refusal, verbatim } from "@bulkhead/core/fleet";
 import type { PairCommand } from "@bulkhead/core/mscs";
 import type { Action, Machine, PatchSettings, Reply } from "@bulkhead/core/patching";
 import { secretMasker } from "@bulkhead/core/secrets";
 import { type CommandCode, type CommandVerb, type PatchReport, readPatchReport } from "@bulkhead/protocol";
 import type { AgentHub } from "../nodes/links/hub.ts";
+import { say } from "./messages.ts";
 
 export interface NodeCommandOptions {
   hub: Pick<AgentHub, "command">;
@@ -41,10 +42,8 @@ export async function sendAction(
   target: ActionTarget,
 ): Promise<Outcome> {
   const { machine, settings, actor, jobId, bootId, group = "" } = target;
-  const {
-    name: node,
-    clusters: [cluster = ""],
-  } = machine;
+  const node = machine.name;
+  const [cluster = ""] = machine.clusters;
   switch (action) {
     case "patch.check":
       return await checkNode(options, node, settings);
@@ -73,9 +72,9 @@ export async function sendAction(
         isForJob: true,
       });
       if (!("state" in answer)) return notSent(answer);
-      const isAccepted = answer.state === "running" || answer.state === "done";
-      const { state, message, warnings = [] } = answer;
-      if (isAccepted) return { outcome: "accepted", message, warnings };
+      const { state, warnings = [] } = answer;
+      const message = verbatim(answer.message);
+      if (state === "running" || state === "done") return { outcome: "accepted", message, warnings };
       return { outcome: state === "refused" ? state : "failed", message };
     }
     default: {
@@ -85,7 +84,7 @@ export async function sendAction(
       const answer = await options.commands.wlbs.command(actor, request);
       if (!Array.isArray(answer)) return notSent(answer);
       const { code = "failed", message = "" } = answer[0] ?? {};
-      return { outcome: acceptedCodes.includes(code) ? "accepted" : "failed", message };
+      return outcomeOf(code, message);
     }
   }
 }
@@ -108,10 +107,13 @@ const hostVerbs = {
   "wlbs.resume": "resume",
 } as const;
 
+function outcomeOf(code: string, message: string): Outcome {
+  return { outcome: acceptedCodes.includes(code) ? "accepted" : "failed", message: verbatim(message) };
+}
+
 function notSent(answer: Missing | { refusals: Refusal[] }): Outcome {
-  const message =
-    "missing" in answer ? `${answer.missing} was not found.` : answer.refusals.map(refusalLine).join(" ");
-  return { outcome: "failed", message };
+  if ("missing" in answer) return { outcome: "failed", message: say("not-found", answer.missing) };
+  return { outcome: "failed", message: paragraph(...answer.refusals.map((each) => say("refused", each))) };
 }
 
 /** Asks whether the node could run the update now. */
@@ -134,8 +136,8 @@ async function sendCommand(
 ): Promise<Outcome> {
   const result = await hub.command({ node, ...command, timeoutMs });
   const message = oneLine(result.message);
-  if (result.code === "refused") return { outcome: "refused", message: `${node}: ${message}` };
-  return { outcome: acceptedCodes.includes(result.code) ? "accepted" : "failed", message };
+  if (result.code === "refused") return { outcome: "refused", message: say("node-refused", node, message) };
+  return outcomeOf(result.code, message);
 }
 
 /** Null if the node gives no valid answer. */
@@ -143,7 +145,7 @@ export async function readReport(
   { hub, secretsOn }: NodeCommandOptions,
   node: string,
   id: string,
-): Promise<PatchReport | null> {
+): Promise<(PatchReport & { output: string }) | null> {
   const { code, data } = await hub.command({ node, verb: "patch.status", args: { id }, timeoutMs });
   const report = code === "ok" ? readPatchReport(data) : null;
   if (!report?.ok) return null;
@@ -161,13 +163,13 @@ export async function readReport(
   };
 }
 
-export function oneLine(text: string): string {
-  return escapeControls(wellFormed(text.slice(0, 1_000)));
+export function oneLine(text: ProgramOutput): string {
+  return escapeControls(wellFormed(String(text).slice(0, 1_000)));
 }
 
 /** Drops colors, keeps the last state of a progress line, and escapes every other control character. */
-export function plainOutput(output: string): string {
-  const lines = stripVTControlCharacters(wellFormed(output))
+export function plainOutput(output: ProgramOutput): string {
+  const lines = stripVTControlCharacters(wellFormed(String(output)))
     .split("\n")
     .map((line) => line.split("\r").findLast((part) => part !== "") ?? "");
   return escapeControls(lines.join("\n"), "\n\t");

@@ -12,9 +12,9 @@ import {
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import { systemEvent } from "../../base/audit-events.ts";
 import {
-  type Attempt,
   type Conclusion,
   hasFailed,
+  inState,
   type Job,
   type JobKind,
   type StepStatus,
@@ -22,7 +22,8 @@ import {
 } from "../jobs/job-kind.ts";
 import type { Halts } from "./halts.ts";
 import { patchFleet } from "./live-state.ts";
-import { type MachineStepOptions, runMachine } from "./machine-step.ts";
+import { type MachineStepOptions, machineStatus, runMachine } from "./machine-step.ts";
+import { say } from "./messages.ts";
 import { dataOf, inputOf, leftBehind, type patchKinds, runStateOf, stepActions } from "./stored-run.ts";
 
 const cancelEffects = {
@@ -40,7 +41,6 @@ export class PatchJob implements JobKind {
   readonly leftBehind = leftBehind;
   readonly actions = stepActions;
   readonly #options: MachineStepOptions & { halts: Halts };
-  readonly #statuses = new WeakMap<JobStepRow, StepStatus>();
 
   constructor(name: PatchJob["name"], options: MachineStepOptions & { halts: Halts }) {
     this.name = name;
@@ -48,16 +48,10 @@ export class PatchJob implements JobKind {
     this.#options = options;
   }
 
-  async run(job: Job, { isResumed }: Attempt): Promise<void> {
+  async run(job: Job, isResumed: boolean): Promise<void> {
     const { row } = job;
-    const work: StepWork = (step) => {
-      this.#statuses.delete(step);
-      return runMachine(this.#options, { job, step, onStatus: (status) => this.#statuses.set(step, status) });
-    };
-    await job.runSteps(
-      row.steps.filter(({ state }) => state === "running"),
-      work,
-    );
+    const work: StepWork = (step) => runMachine(this.#options, { job, step });
+    await job.runSteps(inState(row, "running"), work);
     // The order depends on where the groups run, which is unknown until the agents have reconnected.
     const isInformed = () =>
       this.#verdict(row) !== "go" || this.#pending(row).every(({ isReporting }) => isReporting);
@@ -70,12 +64,9 @@ export class PatchJob implements JobKind {
     }
   }
 
-  status({ row }: Job, step: JobStepRow): StepStatus | null {
-    if (step.state === "running") return this.#statuses.get(step) ?? { text: "Checking that it is safe." };
-    if (isWaitingForAdmin(row))
-      return { text: "Ready for your work. When you are done, return it to service." };
-    const verdict = runVerdict(runStateOf(row), this.#options.clock.nowMs());
-    return verdict.kind === "wait" ? { text: verdict.text } : null;
+  status(job: Job, step: JobStepRow): StepStatus | null {
+    if (step.state !== "running" && isWaitingForAdmin(job.row)) return { text: say("ready") };
+    return machineStatus({ job, step }, this.#options.clock.nowMs());
   }
 
   details(row: JobRow): Pick<JobView, "patch"> {
@@ -101,7 +92,7 @@ export class PatchJob implements JobKind {
   }
 
   #verdict(row: JobRow): "go" | "wait" | "over" {
-    const pending = row.steps.filter(({ state }) => state === "pending");
+    const pending = inState(row, "pending");
     if (pending.length === 0) return "over";
     // A machine in maintenance outlasts the end time, because the admin may still be working on it.
     if (pending.some((step) => dataOf(step).progress)) return inputOf(row).isFinished ? "go" : "wait";
@@ -111,23 +102,19 @@ export class PatchJob implements JobKind {
   /** In order, without those that were removed. */
   #pending(row: JobRow): Machine[] {
     const fleet = patchFleet(this.#options, inputOf(row).within);
-    const steps = row.steps.filter(({ state }) => state === "pending");
-    return patchOrder(
-      fleet,
-      steps.flatMap(({ name }) => fleet.machine(name) ?? []),
-    );
+    const machines = inState(row, "pending").flatMap(({ name }) => fleet.machine(name) ?? []);
+    return patchOrder(fleet, machines);
   }
 
   /** A list of one. Removed machines come last, and are skipped. */
   #nextStep(row: JobRow): JobStepRow[] {
     const [first] = this.#pending(row);
-    return row.steps
-      .filter(({ name, state }) => state === "pending" && (!first || name === first.name))
-      .slice(0, 1);
+    const steps = inState(row, "pending").filter(({ name }) => !first || name === first.name);
+    return steps.slice(0, 1);
   }
 }
 
 function isWaitingForAdmin(row: JobRow): boolean {
-  const isOut = row.steps.some((step) => step.state === "pending" && dataOf(step).progress);
+  const isOut = inState(row, "pending").some((step) => dataOf(step).progress);
   return row.state === "running" && isOut && !inputOf(row).isFinished;
 }

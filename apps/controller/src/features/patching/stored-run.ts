@@ -1,6 +1,7 @@
 /** The stored state of a patch run. Its job has one step per machine. */
 
 import type { Actor } from "@bulkhead/api";
+import type { Message } from "@bulkhead/core/fleet";
 import type { RecordedInterruption } from "@bulkhead/core/history";
 import {
   canDrain,
@@ -8,10 +9,10 @@ import {
   type PatchSettings,
   type Progress,
   type RunState,
-  returnCommand,
 } from "@bulkhead/core/patching";
 import type { FixAction } from "@bulkhead/core/problems";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
+import { say } from "./messages.ts";
 
 export const patchKinds = ["patch-run", "maintenance"] as const;
 /** The jobs that take machines out of service, and store them in this format. */
@@ -61,19 +62,15 @@ export function runStateOf(row: JobRow): RunState {
 }
 
 /** Advice for the admin who cancels a held job. */
-export function leftBehind(step: JobStepRow): string | null {
+export function leftBehind(step: JobStepRow): Message | null {
   const { role, progress } = dataOf(step);
-  if (progress?.before !== "serving" || !canDrain({ role })) return null;
-  return `If ${step.name} is still out of service and is ready, run ${returnCommand({ ...step, role })}.`;
+  return progress?.before === "serving" && canDrain({ role }) ? say("left-behind", { ...step, role }) : null;
 }
 
 /** From the stored state alone, because the step's message can quote a probe's output. */
 export function stepActions(step: JobStepRow): FixAction[] {
-  const {
-    name,
-    state,
-    clusters: [cluster = ""],
-  } = step;
+  const { name, state } = step;
+  const [cluster = ""] = step.clusters;
   const { role, progress, isLeftOut = true } = dataOf(step);
   // Maintenance that is canceled leaves its machine out too.
   const isOut = progress?.before === "serving" && (isLeftOut || progress.phase === "manual");

@@ -5,7 +5,7 @@ import { takenSteps } from "./live-state.ts";
 import { inputOf } from "./stored-run.ts";
 
 export function jobWindows(runner: JobRunner, now: number): MaintenanceWindow[] {
-  return takenSteps(runner).flatMap(({ row, step, progress }): MaintenanceWindow[] => {
+  return takenSteps(runner).flatMap(({ row, step, progress }) => {
     const { settings, endAt } = inputOf(row);
     const { update, reason, drainTimeoutS, updateTimeoutS, healthTimeoutS } = settings;
     if (progress.phase === "manual" && now >= endAt) return [];
@@ -14,17 +14,14 @@ export function jobWindows(runner: JobRunner, now: number): MaintenanceWindow[] 
     const beganAt = step.startedAt ?? row.startedAt;
     // Every other phase has its own timeout, so the window lasts as long as the step, and this is only the latest end.
     const latestEnd = beganAt + (drainTimeoutS + updateTimeoutS + 3 * healthTimeoutS) * 1000;
-    return [
-      {
-        name: step.name,
-        reason:
-          reason ?? (update === "manual" ? "Maintenance" : row.kind === "drill" ? "Drill" : "Patch run"),
-        by: row.by,
-        beganAt,
-        until: update === "manual" && now < endAt ? endAt : latestEnd,
-        isAutomatic: true,
-        job: row.id,
-      },
-    ];
+    return {
+      name: step.name,
+      reason: reason ?? (update === "manual" ? "Maintenance" : row.kind === "drill" ? "Drill" : "Patch run"),
+      by: row.by,
+      beganAt,
+      until: update === "manual" && now < endAt ? endAt : latestEnd,
+      isAutomatic: true,
+      job: row.id,
+    };
   });
 }

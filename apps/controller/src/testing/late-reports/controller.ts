@@ -1,6 +1,7 @@
 /** The controller's real judges, commands and jobs, on a simulated clock and a database that stores nothing. */
 import type { Actor, Services } from "@bulkhead/api";
 import { supportedFeatures } from "@bulkhead/core/fields";
+import { render } from "@bulkhead/core/fleet";
 import { type Plan, planFleet } from "@bulkhead/core/plan";
 import { silentLogger } from "@bulkhead/runtime";
 import { parseFleet } from "@bulkhead/spec";
@@ -11,7 +12,7 @@ import { LiveFleet } from "../../base/reports/live-fleet.ts";
 import { RunningFeatures } from "../../base/running-features.ts";
 import { startCommands } from "../../features/commands/feature.ts";
 import { Delivery } from "../../features/deployments/delivery.ts";
-import { type LaneResult, LaneRun } from "../../features/deployments/lane-run.ts";
+import { LaneRun } from "../../features/deployments/lane-run.ts";
 import { startDrills } from "../../features/drills/feature.ts";
 import { startHistory } from "../../features/history/feature.ts";
 import { startJobs } from "../../features/jobs/feature.ts";
@@ -143,7 +144,7 @@ export async function startModelController(
   all.startTicking(base);
 
   /** Rolls the file out to one cluster or pair, without a rollback. */
-  function deploy(next: string, cluster: string, nodes: readonly string[]): Promise<LaneResult> {
+  async function deploy(next: string, cluster: string, nodes: readonly string[]) {
     const [former, plan] = [fleetCache.applied.plan, planOf(next)];
     fleetCache.applied = { plan };
     const bundleRows = nodes.map((node) => {
@@ -181,10 +182,10 @@ export async function startModelController(
         successorOf: nothing,
         reportedGeneration: (node: string) => hub.appliedGeneration(node),
       }),
-      { title: cluster, cluster, nodes },
     );
     hub.onStatus.add((node) => lane.onStatus(node));
-    return lane.run();
+    const result = await lane.run();
+    return { ...result, message: result.message && render(result.message) };
   }
 
   const api: Services = all.services("");

@@ -1,4 +1,6 @@
 /** A model of three hosts, a pair and a witness that obeys a patch run's commands, on a simulated clock. */
+
+import { render, verbatim } from "../../fleet/index.ts";
 import type { ClusterView, MscsGroup } from "../../mscs/index.ts";
 import type { NodeHealth, Service } from "../../services/index.ts";
 import { advance } from "../advance.ts";
@@ -96,7 +98,7 @@ export class ModelFleet {
       operation: null,
       standing: this.#isOn(name) ? standing : "unknown",
       openConnections: connections,
-      defects: isBroken ? { server: `${name} has no server.` } : {},
+      defects: isBroken ? { server: verbatim(`${name} has no server.`) } : {},
     };
   }
 
@@ -118,7 +120,7 @@ export class ModelFleet {
     name: string,
     change: Partial<PatchSettings> = {},
     each: (progress: Progress | null) => boolean | void = () => {},
-  ): Extract<Decision, { kind: "end" }> {
+  ): Omit<Extract<Decision, { kind: "end" }>, "message"> & { message: string } {
     const fixed = {
       settings: { ...defaultSettings, ...change },
       clusters: ["web", "data"],
@@ -136,7 +138,7 @@ export class ModelFleet {
       watch = next.watch;
       if (decision.kind === "end") {
         if (decision.state !== "pending") this.#store(name, null);
-        return decision;
+        return { ...decision, message: render(decision.message) };
       }
       if (decision.kind === "store")
         this.#store(name, JSON.parse(JSON.stringify(decision.progress)) as Progress);
@@ -185,7 +187,7 @@ export class ModelFleet {
       this.moves += 1;
     }
     if (JSON.stringify(node) !== before) this.actions.push(`${action} ${name}`);
-    return { action, group: moved, at: this.now, outcome: "accepted", message: "" };
+    return { action, group: moved, at: this.now, outcome: "accepted", message: verbatim("") };
   }
 
   #report(name: string): UpdateReport | null {
