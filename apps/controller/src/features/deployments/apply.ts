@@ -14,8 +14,9 @@ import { maskedLinesOf, wordedLike } from "@bulkhead/core/released";
 import { withoutLiteralsOf } from "@bulkhead/core/secrets";
 import { type Db, type DeploymentRow, type PlanRow, RefusedByDatabase, type Tx } from "@bulkhead/db";
 import type { BundleSecrets } from "@bulkhead/protocol";
-import { eventBy, refusalDetail } from "../../base/audit-events.ts";
+import { eventBy } from "../../base/audit-events.ts";
 import type { Mutex } from "../../base/mutex.ts";
+import { refuse } from "../jobs/job-events.ts";
 import type { ClusterSecrets } from "../secrets/cluster-secrets.ts";
 import { makeBundle } from "./bundles.ts";
 import { planHash } from "./planning/make-plan.ts";
@@ -72,7 +73,10 @@ export async function applyPlan(
   order: ApplyRequest,
 ): Promise<DeploymentRow | Refused> {
   const result = await applier.bundleMutex.run(() => tryApply(applier, actor, order));
-  return "refusals" in result ? await auditRefusal(applier, actor, { order, ...result }) : result;
+  if (!("refusals" in result)) return result;
+  const what = { action: "deployment.apply", object: { kind: "plan", name: order.planId } };
+  const event = eventBy(actor, { at: applier.clock.nowMs(), ...what, outcome: "refused" });
+  return await refuse(applier.db, { ...event, detail: { hash: order.hash } }, result.refusals);
 }
 
 async function tryApply(
@@ -95,23 +99,16 @@ async function tryApply(
   const behind = targets.filter((node) => applier.bundles.of(node)?.state === "waiting");
   if (reissued !== undefined && behind.length > 0)
     return { refusals: [behindStoppedRollout(reissued, behind)] };
-  const unreviewed = restores
-    ? null
-    : await refuseUnreviewedRetry(
-        applier,
-        order,
-        retried.filter((node) => behind.includes(node)),
-      );
-  if (unreviewed) return { refusals: [unreviewed] };
-  const what = {
-    row,
-    plan,
-    order,
-    targets,
-    followUps: followUps.filter((node) => !targets.includes(node)),
-  };
+  const stopped = restores ? [] : retried.filter((node) => behind.includes(node));
+  if (await isUnreviewed(applier, order, stopped)) return { refusals: [planStale(order.planId, "stopped")] };
+  const what = { row, plan, order, targets, followUps: followUps.filter((node) => !targets.includes(node)) };
   try {
-    const rollout = await withNewKey(applier, newKey, () => commit(applier, actor, what));
+    const restoreKey = newKey && (await applier.clusterSecrets.renewAuthkey(newKey.pair));
+    const rollout = await commit(applier, actor, what).catch(async (error: unknown) => {
+      // No node will receive the new key.
+      await restoreKey?.();
+      throw error;
+    });
     await rollouts.start(rollout);
     return rollout.deployment;
   } catch (error) {
@@ -121,15 +118,10 @@ async function tryApply(
 }
 
 /** A deployment that stopped after the plan was made would reach nodes that the plan did not list. */
-async function refuseUnreviewedRetry(
-  { db }: Applier,
-  { planId }: ApplyRequest,
-  retried: readonly string[],
-): Promise<Refusal | null> {
-  if (retried.length === 0) return null;
+async function isUnreviewed({ db }: Applier, { planId }: ApplyRequest, retried: string[]): Promise<boolean> {
+  if (retried.length === 0) return false;
   const warning = (await db.plans.get(planId))?.report.refusals.find(({ rule }) => rule === "B-retry");
-  const isListed = retried.every((node) => warning?.objects.some(({ name }) => name === node));
-  return isListed ? null : planStale(planId, "another deployment has stopped since it was created");
+  return !retried.every((node) => warning?.objects.some(({ name }) => name === node));
 }
 
 interface CheckedRequest {
@@ -153,8 +145,7 @@ async function checkRequest(
     return { refusals: report.refusals.length > 0 ? report.refusals : [planUnreadable(given.id)] };
   const isCurrent = report.plan.parent === (applier.fleetCache.applied?.row.hash ?? null);
   // Planning again here would lose the rollback's versions of secrets.
-  if (!isCurrent && order.restores)
-    return { refusals: [planStale(given.id, "another plan has been applied since it was created")] };
+  if (!isCurrent && order.restores) return { refusals: [planStale(given.id, "applied")] };
   const row = isCurrent ? given : await rebasePlan(applier, actor, { row: given, override });
   if ("refusals" in row) return row;
   const { plan, revertsTo, keepsSecrets } = row.report;
@@ -166,9 +157,7 @@ async function checkRequest(
   const again = await planIntent(applier, parsed.intent, { actor, override, scope, earlier, keepsSecrets });
   if (!again.report.plan) return { refusals: again.report.refusals };
   if (again.hash !== row.hash && planHash(wordedLike(again.report.plan, plan)) !== row.hash)
-    return {
-      refusals: [planStale(row.id, "a secret or the nodes' inventory has changed since it was created")],
-    };
+    return { refusals: [planStale(row.id, "inputs")] };
   const refusals = clockRefusals(plan, applier.live);
   return refusals.length > 0 ? { refusals } : { row, plan, scope };
 }
@@ -180,21 +169,6 @@ function scopeOf({ report: { only } }: PlanRow, { within, reissued, restores }: 
     ? (only ?? within).filter((name) => coversCluster({ clusters: within }, name))
     : only;
   return clusters ? { clusters, ...(reissued === undefined ? {} : { reissued }) } : null;
-}
-
-/** Restores the pair's old key if `work` fails, because no node will receive the new one. */
-async function withNewKey<T>(
-  { clusterSecrets }: Applier,
-  newKey: NewPairKey | null,
-  work: () => Promise<T>,
-): Promise<T> {
-  const restore = newKey ? await clusterSecrets.renewAuthkey(newKey.pair) : null;
-  try {
-    return await work();
-  } catch (error) {
-    await restore?.();
-    throw error;
-  }
 }
 
 interface Commit {
@@ -262,12 +236,12 @@ async function commit(
         },
       }),
     );
-    const input = restores
-      ? {
-          rollback: false,
-          restores: { of: restores.of, cluster: restores.cluster, services: restores.services },
-        }
-      : { rollback };
+    const restoration = restores && {
+      of: restores.of,
+      cluster: restores.cluster,
+      services: restores.services,
+    };
+    const input = restoration ? { rollback: false, restores: restoration } : { rollback };
     return await storeRollout(tx, { deployment: result, plan, former }, { input });
   });
 }
@@ -345,21 +319,4 @@ async function signAll(applier: Applier, tx: Tx, { parts, at }: { parts: BundleP
     nodes.push({ node, generation, envelope });
   }
   return nodes;
-}
-
-async function auditRefusal(
-  applier: Applier,
-  actor: Actor,
-  { order, refusals }: { order: ApplyRequest; refusals: Refusal[] },
-): Promise<{ refusals: Refusal[] }> {
-  await applier.db.audit.append(
-    eventBy(actor, {
-      at: applier.clock.nowMs(),
-      action: "deployment.apply",
-      object: { kind: "plan", name: order.planId },
-      outcome: "refused",
-      detail: { hash: order.hash, ...refusalDetail(refusals) },
-    }),
-  );
-  return { refusals };
 }

@@ -61,7 +61,7 @@ export async function startDeployments(
     );
   runner.register(rollouts);
   await importLegacyRollouts(base.db);
-  const options = { ...base, applier, rollouts, runner };
+  const options = { ...base, applier, runner };
   const services = {
     intent: intentService(options),
     plans: plansService(options),

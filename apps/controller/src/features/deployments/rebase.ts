@@ -13,17 +13,11 @@ export async function rebasePlan(
   { row, override }: { row: PlanRow; override: readonly OverridableRule[] },
 ): Promise<PlanRow | { refusals: Refusal[] }> {
   const { db, fleetCache } = planner;
-  const stale = { refusals: [planStale(row.id, "another plan has been applied since it was created")] };
+  const stale = { refusals: [planStale(row.id, "applied")] };
   const { plan, only = [], revertsTo, keepsSecrets } = row.report;
   if (!plan || only.length === 0 || row.hash === fleetCache.applied?.row.hash) return stale;
-  const next = await createPlan(planner, actor, {
-    yaml: row.yaml,
-    only,
-    base: row.parentHash,
-    override,
-    revertsTo,
-    keepsSecrets,
-  });
+  const order = { yaml: row.yaml, only, base: row.parentHash, override, revertsTo, keepsSecrets };
+  const next = await createPlan(planner, actor, order);
   if (!next.report.plan) return { refusals: next.report.refusals };
   const ownChanges = ({ changes, policies }: Plan) =>
     changes.filter(({ node }) => {

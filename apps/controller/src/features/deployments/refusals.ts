@@ -27,9 +27,15 @@ export function planUnreadable(planId: string): Refusal {
   });
 }
 
-export function planStale(planId: string, what: string): Refusal {
+const staleCauses = {
+  applied: "another plan has been applied since it was created",
+  stopped: "another deployment has stopped since it was created",
+  inputs: "a secret or the nodes' inventory has changed since it was created",
+};
+
+export function planStale(planId: string, cause: keyof typeof staleCauses): Refusal {
   return createRefusal("B-stale-plan", [["deployment", planId]], {
-    message: `Plan ${planId} is out of date: ${what}`,
+    message: `Plan ${planId} is out of date: ${staleCauses[cause]}`,
     reason:
       "A plan applies only to the state it was based on, so that admins don't overwrite each other's changes.",
     cure: "Plan the fleet file again, review the changes, and apply the new plan.",

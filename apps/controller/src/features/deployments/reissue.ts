@@ -5,10 +5,9 @@
 import type { Refusal } from "@bulkhead/core/fleet";
 import { clustersOfNode } from "@bulkhead/core/plan";
 import type { Db } from "@bulkhead/db";
-import type { Clock, Logger } from "@bulkhead/runtime";
+import type { Logger } from "@bulkhead/runtime";
 import { AttemptLimit } from "../../base/attempt-limit.ts";
 import { Mutex } from "../../base/mutex.ts";
-import type { LiveFleet } from "../../base/reports/live-fleet.ts";
 import type { JobRunner } from "../jobs/job-runner.ts";
 import { type Applier, applyPlan, controllerActor, type NewPairKey } from "./apply.ts";
 import { runsPacemaker } from "./health.ts";
@@ -24,8 +23,6 @@ export interface ReissuerOptions {
   applier: Applier;
   runner: Pick<JobRunner, "untilUnlocked" | "isStopped">;
   db: Pick<Db, "nodes">;
-  live: LiveFleet;
-  clock: Clock;
   log: Logger;
 }
 
@@ -38,7 +35,7 @@ export class Reissuer {
 
   constructor(options: ReissuerOptions) {
     this.#options = options;
-    this.#limit = new AttemptLimit(options.clock, { attempts: 5, windowMs: 600_000 });
+    this.#limit = new AttemptLimit(options.applier.clock, { attempts: 5, windowMs: 600_000 });
   }
 
   async reissue(node: string): Promise<void> {
@@ -47,10 +44,8 @@ export class Reissuer {
       return log.warn({ node }, "node needs new bundles too often; apply the fleet file manually");
     try {
       // Whether the change of a running rollout may reach this node is only known once it has finished.
-      await runner.untilUnlocked({
-        clusters: clustersOfNode(applier.fleetCache.policyOf(node)),
-        nodes: [node],
-      });
+      const clusters = clustersOfNode(applier.fleetCache.policyOf(node));
+      await runner.untilUnlocked({ clusters, nodes: [node] });
       await this.#mutex.run(() => this.#run(node));
     } catch (error) {
       if (!runner.isStopped) log.error({ node, err: error }, "could not issue a new bundle");
@@ -58,14 +53,14 @@ export class Reissuer {
   }
 
   async #run(node: string): Promise<void> {
-    const { applier, clock, log } = this.#options;
+    const { applier, log } = this.#options;
     let refusals: readonly Refusal[] = [];
     for (let left = maxAttempts; left > 0; left--) {
       const result = await this.#apply(node);
       if (result === null || "state" in result) return;
       refusals = result.refusals;
       if (!refusals.every(({ rule }) => rule === "B-stale-plan")) break;
-      await new Promise<void>((resolve) => clock.after(retryAfterMs, resolve));
+      await new Promise<void>((resolve) => applier.clock.after(retryAfterMs, resolve));
     }
     log.warn(
       { node, rules: refusals.map(({ rule }) => rule) },
@@ -84,16 +79,10 @@ export class Reissuer {
     const scope = { clusters: clustersOfNode(applier.fleetCache.policyOf(node)), reissued: node };
     const plan = await createPlan(applier, reissuer, { yaml: applied.row.yaml, override, scope });
     // Another deployment came first, and this fleet file would undo it.
-    if (applier.fleetCache.applied !== applied)
-      return { refusals: [planStale(plan.id, "another plan has been applied since it was created")] };
+    if (applier.fleetCache.applied !== applied) return { refusals: [planStale(plan.id, "applied")] };
     const newKey = await this.#newPairKey(node);
-    return await applyPlan(applier, reissuer, {
-      planId: plan.id,
-      hash: plan.hash,
-      override,
-      newKey,
-      reissued: node,
-    });
+    const order = { planId: plan.id, hash: plan.hash, override, newKey, reissued: node };
+    return await applyPlan(applier, reissuer, order);
   }
 
   /**
@@ -101,11 +90,11 @@ export class Reissuer {
    * The peer must be running to receive the key first. Otherwise the two nodes could not reach each other.
    */
   async #newPairKey(node: string): Promise<NewPairKey | null> {
-    const { applier, db, live, clock } = this.#options;
-    const policy = applier.fleetCache.policyOf(node);
-    const row = applier.fleetCache.node(node);
+    const { fleetCache, live, clock } = this.#options.applier;
+    const policy = fleetCache.policyOf(node);
+    const row = fleetCache.node(node);
     if (policy?.service !== "mscs" || policy.mscs.engine !== "made" || !row) return null;
-    const [former] = await db.nodes.former(node);
+    const [former] = await this.#options.db.nodes.former(node);
     if (former?.endedAt !== row.enrolledAt || former.machineId === row.machineId) return null;
     const nodes = policy.mscs.nodes.map((member) => member.node);
     const hasPeer = nodes.some((peer) => peer !== node && runsPacemaker(peer, { live, now: clock.nowMs() }));

@@ -15,7 +15,6 @@ import {
 import { readFleet } from "./planning/read-fleet.ts";
 import { inThread } from "./planning/thread.ts";
 import { ambiguousId } from "./refusals.ts";
-import type { Rollouts } from "./rollout.ts";
 import { planIdBefore, undoFile } from "./undo.ts";
 import { deploymentView } from "./views.ts";
 
@@ -26,7 +25,6 @@ const idLength = 36;
 export interface DeployServiceOptions {
   db: Db;
   applier: Applier;
-  rollouts: Rollouts;
   runner: JobRunner;
   feed: ChangeFeed;
 }
@@ -95,7 +93,7 @@ export function deploymentsService(options: DeployServiceOptions): ApiContext["d
 
 /** Yields whenever the deployment changes, until it finishes. */
 async function* liveDeployment(
-  { db, feed, rollouts, runner }: DeployServiceOptions,
+  { db, feed, applier: { rollouts }, runner }: DeployServiceOptions,
   id: string,
   signal: AbortSignal,
 ) {

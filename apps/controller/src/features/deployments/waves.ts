@@ -28,11 +28,6 @@ export interface Lane {
 /** The lane of the nodes that leave their cluster or pair. */
 export const releasesTitle = "Released nodes";
 
-export interface Lanes {
-  releases: Lane | null;
-  others: Lane[];
-}
-
 /** The state of the nodes when their lane starts. */
 export interface NodeStates {
   /** Picks the canary among hosts that can answer. */
@@ -52,7 +47,7 @@ export interface NodeStates {
 }
 
 /** `nodes` are the nodes with a bundle in this deployment. For `followUps`, see `Recipients`. */
-export function lanesOf(plan: Plan, nodes: readonly string[], followUps: readonly string[]): Lanes {
+export function lanesOf(plan: Plan, nodes: readonly string[], followUps: readonly string[]) {
   const serviceOf = (node: string) => getOwn(plan.policies, node)?.service;
   const byTitle = new Map<string, Lane>();
   for (const node of nodes)

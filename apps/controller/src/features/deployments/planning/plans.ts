@@ -59,15 +59,8 @@ export async function createPlan(
     ? await findRevertedChanges(planner, { yaml, wanted: parsed.intent, base: order.base ?? null })
     : null;
   const found = [...(order.refusals ?? []), ...refusals, ...(lost ? [revertWarning(lost)] : [])];
-  const { report, hash } = await buildReport(planner, {
-    actor,
-    override,
-    scope,
-    earlier,
-    keepsSecrets,
-    parsed,
-    refusals: found,
-  });
+  const limits = { actor, override, scope, earlier, keepsSecrets };
+  const { report, hash } = await buildReport(planner, { parsed, refusals: found }, limits);
   if (earlier) report.revertsTo = earlier.id;
   if (keepsSecrets) report.keepsSecrets = true;
   // Lines refer to the submitted file, not to its combination with the active one. A valid plan is not worth a second parse.
@@ -143,11 +136,6 @@ interface PlanLimits {
   keepsSecrets: boolean | undefined;
 }
 
-interface ParsedFile extends PlanLimits {
-  parsed: Awaited<ReturnType<typeof readFleet>>;
-  refusals: Refusal[];
-}
-
 /** `hash` is null if there is no plan. */
 interface PlanResult {
   report: PlanReport;
@@ -156,7 +144,8 @@ interface PlanResult {
 
 async function buildReport(
   planner: Planner,
-  { parsed, refusals, ...limits }: ParsedFile,
+  { parsed, refusals }: { parsed: Awaited<ReturnType<typeof readFleet>>; refusals: Refusal[] },
+  limits: PlanLimits,
 ): Promise<PlanResult> {
   if (!parsed.ok) return { report: unreadableReport(parsed.problems.length), hash: null };
   if (isBlocking(refusals)) {
@@ -193,16 +182,11 @@ export async function validatedView(
 
 /** Used both to plan and to apply, so that the checks always run on the current inventory. */
 export function planIntent(
-  {
-    fleetCache,
-    live,
-    namedSecrets,
-    clusterSecrets,
-    clock,
-  }: Pick<Planner, "fleetCache" | "live" | "namedSecrets" | "clusterSecrets" | "clock">,
+  planner: Pick<Planner, "fleetCache" | "live" | "namedSecrets" | "clusterSecrets" | "clock">,
   intent: Intent,
   { actor, override, scope, earlier, keepsSecrets }: PlanLimits,
 ): Promise<PlanResult> {
+  const { fleetCache, live, namedSecrets, clock } = planner;
   const { applied } = fleetCache;
   const isStray = (node: string) => isStrayIn(fleetCache, scope, node);
   const known = {
@@ -216,9 +200,7 @@ export function planIntent(
     .availableTo(actor, intent)
     .filter(({ cluster }) => !pinned.some((secret) => secret.cluster === cluster));
   const nodes = reported.nodes.map((node) =>
-    needsCertificateIn({ fleetCache, clusterSecrets }, scope, node.name)
-      ? { ...node, needsCertificate: true }
-      : node,
+    needsCertificateIn(planner, scope, node.name) ? { ...node, needsCertificate: true } : node,
   );
   const inventory = { ...reported, nodes, secrets: [...latest, ...pinned] };
   return inThread("makePlan", {
@@ -248,11 +230,7 @@ export function planView(row: PlanRow, fleetCache: FleetCache): PlanView {
 
 function unreadableReport(problemCount: number): PlanReport {
   const noun = problemCount === 1 ? "error" : "errors";
-  return {
-    refusals: [],
-    plan: null,
-    summary: `The fleet file has ${problemCount} ${noun}`,
-  };
+  return { refusals: [], plan: null, summary: `The fleet file has ${problemCount} ${noun}` };
 }
 
 /** Lists what the plan removes, for the audit log. */
