@@ -1,4 +1,6 @@
 /** A node's answer to `patch.status`, which is untrusted input. */
+
+import type { ProgramOutput } from "@bulkhead/core/fleet";
 import type { UpdateReport } from "@bulkhead/core/patching";
 import { name, sentence } from "@bulkhead/core/schema";
 import * as z from "zod";
@@ -9,7 +11,7 @@ import { readValue } from "./read.ts";
 export const patchOutputBytesMax = 64 * 1024;
 
 export interface PatchReport extends UpdateReport {
-  output: string;
+  output: ProgramOutput;
 }
 
 const patchReport: z.ZodType<PatchReport> = z.object({

@@ -35,7 +35,7 @@ export async function handleFence(
   latest.set(member, test);
   const mask = secretMasker(Object.values(member.active.secrets.named ?? {}));
   void fence(member, target).then((report) => {
-    test.report = { ...report, error: mask(report.error) };
+    test.report = { ...report, error: mask(String(report.error)) };
   });
   return { code: "ok", message: "", data: test.report };
 }

@@ -45,12 +45,13 @@ function install(path: string, text: string): string {
 }
 
 const script = (body: string): string => install("etc/bulkhead/patch.d/mine", `#!/bin/sh\n${body}\n`);
-const status = async () => (await handle("patch.status", { id })).data as PatchReport;
+type Report = Omit<PatchReport, "output"> & { output: string };
+const status = async () => (await handle("patch.status", { id })).data as Report;
 
 async function update(
   args: Record<string, string> = { script: "mine" },
   options: RunOptions = {},
-): Promise<PatchReport> {
+): Promise<Report> {
   expect(await handle("patch.start", { id, ...args })).toMatchObject({ code: "ok" });
   await runUpdate(paths, id, options);
   unit = null;

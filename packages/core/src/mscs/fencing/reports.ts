@@ -1,6 +1,6 @@
 /** A node's reports about its fence devices during a drill. */
 import * as z from "zod";
-import { longValue, name, rows, sentence } from "../../fleet/schema-parts.ts";
+import { longValue, name, programOutput, rows } from "../../fleet/schema-parts.ts";
 
 export const fenceReport = z.object({
   /** `absent`: not started, or the agent has restarted since. */
@@ -8,7 +8,7 @@ export const fenceReport = z.object({
   /** These can fail even if a later level succeeds. */
   failedDevices: rows(name),
   /** The last error, as a phrase. Empty if there was none. */
-  error: sentence,
+  error: programOutput,
 });
 export type FenceReport = z.infer<typeof fenceReport>;
 
