@@ -1,6 +1,6 @@
 /** Status labels for the nodes and resources of a pair. If Pacemaker is not responding, every state is unknown. */
 
-import { serviceId, withPeriod } from "@bulkhead/core/fleet";
+import { outputText, serviceId, withPeriod } from "@bulkhead/core/fleet";
 import type { InstanceView, NodeState, ResourceState } from "@bulkhead/core/mscs";
 import { needsFencing } from "@bulkhead/core/mscs/fencing-needs";
 import { instanceMessages, isLagging, lagText, outageOf } from "@bulkhead/core/mscs/instances";
@@ -98,9 +98,9 @@ export function resourceCondition(cluster: MscsCluster, resource: ResourceView):
   const missing = missingPrimary({ resources: [resource] });
   if (missing) return { role: missing.needs ? "bad" : "warn", word: "No primary", why: null };
   if (outageOf(resource) !== undefined) return stalled;
-  if (resource.state === "offline" && isLeftFailed(resource))
-    return { ...base, role: "warn", why: resource.lastFailure };
-  if (resource.state === "failed") return { ...base, why: resource.lastFailure };
+  const why = resource.lastFailure === null ? null : outputText(resource.lastFailure);
+  if (resource.state === "offline" && isLeftFailed(resource)) return { ...base, role: "warn", why };
+  if (resource.state === "failed") return { ...base, why };
   if (resource.warning !== undefined) return { ...base, role: "warn", why: resource.warning };
   if (resource.state === "online" && resource.trial !== undefined)
     return {

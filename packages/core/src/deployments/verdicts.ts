@@ -25,7 +25,7 @@ const say = defineMessages({
   "probe-fails": (resource: string, output: ProgramOutput) =>
     `the probe of ${resource} fails: ${outputText(output)}`,
   "resource-down": ({ name, state, lastFailure }: ResourceView) =>
-    `resource ${name} ${lastFailure === null ? `is ${state}` : `failed: ${lastFailure}`}`,
+    `resource ${name} ${lastFailure === null ? `is ${state}` : `failed: ${outputText(lastFailure)}`}`,
   "after-maintenance": () =>
     "The change takes effect when maintenance ends, and is not rolled back if it fails.",
   "check-leftovers": () => "Then check that no old address, mount or server is left.",

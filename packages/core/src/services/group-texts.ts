@@ -1,7 +1,7 @@
 /** The reasons and fixes of a group's states. */
 import { type Fix, fixTo, fixWith } from "../fixes/fix.ts";
 import type { FixAction } from "../fixes/fix-action.ts";
-import { defineMessages, formatList } from "../fleet/index.ts";
+import { defineMessages, formatList, outputText } from "../fleet/index.ts";
 import { type MissingPrimary, missingPrimaryText } from "../mscs/checks/takeover.ts";
 import type { FailoverRecord } from "../mscs/history/failovers.ts";
 import { placeOf } from "../mscs/live/instances.ts";
@@ -113,7 +113,7 @@ function failureText(failed: readonly ResourceView[]): string {
       const starts = failedOn.filter(({ isAtStart }) => isAtStart).map(({ node }) => node);
       const where = starts.length > 1 ? "either node" : starts[0];
       const what = where ? `${name} doesn't start on ${where}` : `${name} failed`;
-      return lastFailure === null ? what : `${what} (${phrase(lastFailure)})`;
+      return lastFailure === null ? what : `${what} (${phrase(outputText(lastFailure))})`;
     })
     .join("; ");
 }

@@ -196,7 +196,8 @@ function failureLogLines({ view }: MscsSnapshot): string[] {
 
 /** Lists the current warning first, then past failures. */
 function warningText({ failCount, lastFailure, warning }: ResourceView): string {
-  const failures = failCount > 0 ? `${failCount}${lastFailure === null ? "" : `: ${lastFailure}`}` : "";
+  const failures =
+    failCount > 0 ? `${failCount}${lastFailure === null ? "" : `: ${outputText(lastFailure)}`}` : "";
   return [warning === undefined ? "" : `warning: ${warning}`, failures]
     .filter((text) => text !== "")
     .join("; ");

@@ -1,7 +1,7 @@
 /** Why a node could not serve a group now: the state of its instances, and of its path to the gateways. */
 
 import { fixWith, type Repair, type WrittenFix } from "../../fixes/fix.ts";
-import { defineMessages, type Message, render } from "../../fleet/index.ts";
+import { defineMessages, type Message, outputText, render } from "../../fleet/index.ts";
 import { causeAndFix } from "../../released/messages.ts";
 import { instanceOn, isLagging, lagText, riskOf } from "../live/instances.ts";
 import { replicaFix } from "../live/replica-fix.ts";
@@ -57,7 +57,11 @@ const say = defineMessages({
   failed: (copy: Copy) => {
     const { name, lastFailure } = copy.resource;
     const fix = fixWith`Fix the cause, then ${{ kind: "resource", verb: "clear", ...copy.target, resource: name }}.`;
-    return copyText(copy, lastFailure === null ? "has failed" : `has failed (${lastFailure})`, fix);
+    return copyText(
+      copy,
+      lastFailure === null ? "has failed" : `has failed (${outputText(lastFailure)})`,
+      fix,
+    );
   },
   copying: (copy: Copy) => copyText(copy, "is being copied from the primary", waitFix),
   pending: (copy: Copy) => copyText(copy, "is starting or stopping", waitFix),

@@ -1,6 +1,6 @@
 /** Determines a command's progress from the pair's live state. The agent polls until the command is done. */
 
-import { defineMessages, type Message, render, serviceId } from "../../fleet/index.ts";
+import { defineMessages, type Message, outputText, render, serviceId } from "../../fleet/index.ts";
 import {
   instanceObstacle,
   type MissingPrimary,
@@ -48,7 +48,7 @@ const say = defineMessages({
   "primary-missing": (goal: Goal, missing: MissingPrimary) =>
     `${goal.name} is not ${goalText(goal)}: ${missingPrimaryText(missing)}`,
   "resources-failed": (goal: Goal, resources: readonly ResourceView[]) => {
-    const causes = resources.map(({ name, lastFailure }) => lastFailure ?? `${name} failed`);
+    const causes = resources.map(({ name, lastFailure }) => outputText(lastFailure ?? `${name} failed`));
     return `${goal.name} did not come ${goalText(goal)}: ${causes.join("; ")}. Fix the cause, then clear the failures`;
   },
   moved: ({ name, to }: Goal, view: ClusterView, group: GroupView) =>
@@ -56,7 +56,7 @@ const say = defineMessages({
   "move-blocked": ({ name, to }: Goal, { owner }: GroupView, { cause, fix }: TakeoverObstacle) =>
     `${name} is online on ${owner} instead of ${to}: ${cause}. ${fix}`,
   "move-banned": ({ name, to }: Goal, { owner }: GroupView, resource: ResourceView) => {
-    const cause = resource.lastFailure ?? `${resource.name} failed there`;
+    const cause = outputText(resource.lastFailure ?? `${resource.name} failed there`);
     return `${name} is online on ${owner} instead of ${to}, where ${resource.name} failed too often: ${cause}. Fix the cause, clear its failures, then move it again`;
   },
   "standby-stuck": (node: string, { cause, fix }: TakeoverObstacle) =>

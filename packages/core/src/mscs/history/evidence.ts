@@ -3,6 +3,7 @@
  * show it.
  */
 
+import { outputText } from "../../fleet/index.ts";
 import { getOwn } from "../../fleet/records.ts";
 import { reachesGateway } from "../checks/takeover.ts";
 import type { PairOperation } from "../commands/command.ts";
@@ -275,7 +276,7 @@ function failureSeen({ last, group, settled }: EvidenceInput): string | null {
     const old = before?.resources.find((resource) => resource.name === name);
     return old !== undefined && failCount > old.failCount;
   });
-  if (risen !== undefined) return `${risen.name}: ${risen.lastFailure ?? "it failed"}`;
+  if (risen !== undefined) return `${risen.name}: ${outputText(risen.lastFailure ?? "it failed")}`;
   // A primary can step down without a failure, for example on a full disk.
   const [needs] = group.resources.flatMap((resource) => {
     const former = instanceOn(resource, settled.owner);

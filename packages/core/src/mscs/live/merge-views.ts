@@ -1,4 +1,5 @@
 /** Merges the views of both nodes into one. The result does not depend on which node reported last. */
+import { outputText, type ProgramOutput } from "../../fleet/index.ts";
 import { mergeNetworks, type ReportedView } from "./networks.ts";
 import { localObservations, withObservations } from "./observations.ts";
 import type { ClusterView, GroupView, ResourceView, WitnessView } from "./view.ts";
@@ -71,13 +72,16 @@ function withReason(
 /** Replaces the truncated failure reasons in a node's message with the full ones from the merged view. */
 export function withFullReasons(text: string, own: ClusterView, merged: ClusterView): string {
   const failuresOf = ({ groups }: ClusterView): string[] =>
-    groups.flatMap(({ resources }) => resources.flatMap(({ lastFailure }) => lastFailure ?? []));
+    groups
+      .flatMap(({ resources }) => resources.flatMap(({ lastFailure }) => lastFailure ?? []))
+      .map(outputText);
   const whole = (cut: string): string => failuresOf(merged).reduce(longer<string>, cut);
   return failuresOf(own).reduce((said, cut) => said.replace(cut, whole), text);
 }
 
 /** Returns `other` if it is a longer version of `text`, and `text` otherwise. */
-function longer<Text extends string | null>(text: Text, other: string | null | undefined): Text | string {
-  const beginning = text?.replace(/\)$/, "") ?? "";
-  return text !== null && other && other.length > text.length && other.startsWith(beginning) ? other : text;
+function longer<Text extends ProgramOutput | null>(text: Text, other: Text | undefined): Text {
+  if (text === null || !other) return text;
+  const [own, theirs] = [outputText(text), outputText(other)];
+  return theirs.length > own.length && theirs.startsWith(own.replace(/\)$/, "")) ? other : text;
 }

@@ -108,7 +108,7 @@ const resourceView = z.object({
   /** The resource is offline because of a command rather than a failure. */
   isOrderedOffline: z.boolean().default(false),
   /** The last failure that Pacemaker recorded, in one sentence, or null if there is none. */
-  lastFailure: sentence.nullable().default(null),
+  lastFailure: programOutput.nullable().default(null),
   /**
    * The last lines of the program's own log at `lastFailure`, oldest first. Only the node where it failed
    * reports them. Absent if there is no log.

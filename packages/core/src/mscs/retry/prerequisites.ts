@@ -1,4 +1,5 @@
 /** The prerequisites of a resource that a node can check without starting it. */
+import { outputText, type ProgramOutput } from "../../fleet/index.ts";
 import { resourceType } from "../resources/types.ts";
 import type { MscsResource } from "../types.ts";
 
@@ -14,8 +15,8 @@ export const unitDirectories = [
  * The devices, programs, units and files mentioned in the resource's settings or last failure. Some may never
  * exist.
  */
-export function neededPaths(resource: MscsResource, lastFailure: string | null): string[] {
-  const text = `${JSON.stringify(resource)} ${lastFailure ?? ""}`;
+export function neededPaths(resource: MscsResource, lastFailure: ProgramOutput | null): string[] {
+  const text = `${JSON.stringify(resource)} ${outputText(lastFailure ?? "")}`;
   const named = text.match(/(?<![\w/])\/[\w@+.:/-]*\w/g) ?? [];
   const program = resourceType(resource.type).program?.(resource)?.program;
   const unit = resource.type === "genericService" ? unitFile(resource.unit) : undefined;
