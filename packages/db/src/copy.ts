@@ -4,7 +4,7 @@
  * migrations.
  */
 import pg from "pg";
-import { openClient } from "./connection/connect.ts";
+import { openClient, withClient } from "./connection/connect.ts";
 import { migrate, refuseNewer } from "./migrate.ts";
 
 export interface CopiedRows {
@@ -71,9 +71,8 @@ export async function writeCopy(
   rows: AsyncIterable<CopiedRows>,
 ): Promise<void> {
   refuseNewer(migrations);
-  const client = await openClient(url);
-  const empty = () => client.query("drop schema if exists public cascade; create schema public");
-  try {
+  await withClient(url, async (client) => {
+    const empty = () => client.query("drop schema if exists public cascade; create schema public");
     await empty();
     await migrate(url, migrations);
     await fill(client, rows).catch(async (error: unknown) => {
@@ -81,9 +80,7 @@ export async function writeCopy(
       await empty();
       throw error;
     });
-  } finally {
-    await client.end();
-  }
+  });
 }
 
 /**

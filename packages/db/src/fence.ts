@@ -5,7 +5,7 @@
  * either rejected or terminated.
  */
 import pg from "pg";
-import { openClient } from "./connection/connect.ts";
+import { withClient } from "./connection/connect.ts";
 
 const termSetting = "controller.term";
 /** An arbitrary number that no other program uses. */
@@ -60,12 +60,5 @@ export async function terminateFormerSessions(
     `select distinct usename as role from ${lockHolders} and usename <> current_user`,
     [workersLock],
   );
-  for (const { role } of rows) {
-    const client = await openClient(urlOf(role));
-    try {
-      await client.query(end, [workersLock]);
-    } finally {
-      await client.end();
-    }
-  }
+  for (const { role } of rows) await withClient(urlOf(role), (client) => client.query(end, [workersLock]));
 }

@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import type pg from "pg";
-import { openClient } from "./connection/connect.ts";
+import { withClient } from "./connection/connect.ts";
 import { NewerDatabase } from "./errors.ts";
 
 const directory = new URL("../../../prisma/migrations/", import.meta.url);
@@ -25,16 +25,13 @@ const createMigrationsTable = `create table _prisma_migrations (
  * restored.
  */
 export async function migrate(url: string, names: readonly string[] = migrationNames()): Promise<string[]> {
-  const client = await openClient(url);
-  try {
+  return await withClient(url, async (client) => {
     await client.query("select pg_advisory_lock($1)", [migrationLockId]);
     const applied = await readApplied(client);
     const missing = names.filter((name) => !applied.has(name)).sort();
     for (const name of missing) await apply(client, name);
     return missing;
-  } finally {
-    await client.end();
-  }
+  });
 }
 
 /**

@@ -62,6 +62,16 @@ export async function openClient(url: string, options: ConnectOptions = {}): Pro
   return (await findServer(url, options)).client;
 }
 
+/** Runs `work` on a new connection, and then closes it. */
+export async function withClient<T>(url: string, work: (client: pg.Client) => Promise<T>): Promise<T> {
+  const client = await openClient(url);
+  try {
+    return await work(client);
+  } finally {
+    await client.end();
+  }
+}
+
 /** Throws `InvalidDatabaseUrl` or `NoConnection`. */
 export async function findServer(url: string, options: ConnectOptions = {}): Promise<Connected> {
   const settings = readSettings(url);

@@ -4,7 +4,7 @@
  * allowed to create roles.
  */
 import type pg from "pg";
-import { openClient } from "../connection/connect.ts";
+import { withClient } from "../connection/connect.ts";
 import { withUser } from "../connection/settings.ts";
 import { generatePassword, readPassword } from "../postgres/layout.ts";
 import { findExcessPrivileges, grantPrivileges } from "./grants.ts";
@@ -40,13 +40,10 @@ export async function prepareRuntimeRole(
   ownerUrl: string,
   options: RuntimeRoleOptions,
 ): Promise<RuntimeRole> {
-  const owner = await openClient(ownerUrl);
-  try {
+  return await withClient(ownerUrl, async (owner) => {
     await owner.query("select pg_advisory_lock($1)", [roleLockId]);
     return await prepare(owner, ownerUrl, options);
-  } finally {
-    await owner.end();
-  }
+  });
 }
 
 async function prepare(
