@@ -5,6 +5,7 @@
  */
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
+import { setTimeout as sleep } from "node:timers/promises";
 import type pg from "pg";
 import { type Connected, findServer, readState, serverName } from "./connection/connect.ts";
 import { withParameters } from "./connection/url.ts";
@@ -306,8 +307,4 @@ export async function findHolder(
     [claimLockId],
   );
   return rows.map(({ name, ...row }) => ({ ...row, who: name.replace(/^bulkhead: /, "") }))[0];
-}
-
-function sleep(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
 }

@@ -51,6 +51,7 @@ export async function pageWithTies<Row>(
 export const toMs = (at: Date): number => at.getTime();
 export const toMsOrNull = (at: Date | null): number | null => at?.getTime() ?? null;
 export const toDate = (ms: number): Date => new Date(ms);
+export const toDateOrNull = (ms: number | null): Date | null => (ms === null ? null : toDate(ms));
 
 /**
  * Converts a value for a JSON column. Characters that Postgres cannot store are replaced, because agents can

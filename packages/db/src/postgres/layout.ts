@@ -65,10 +65,10 @@ export function moveAside(dataDir: string, wanted: string, log: (line: string) =
 /**
  * Reuses the previous port if it is still free, so that saved URLs stay valid. Otherwise picks any free port.
  */
-export async function choosePort(dataDir: string, wanted: number | undefined): Promise<number> {
+export async function choosePort(dataDir: string): Promise<number> {
   const file = join(dataDir, "bulkhead.port");
   const kept = existsSync(file) ? Number(readFileSync(file, "utf8")) : 0;
-  const port = wanted ?? ((await isFree(kept)) ? kept : await anyFreePort());
+  const port = (await isFree(kept)) ? kept : await anyFreePort();
   writeFileSync(file, `${port}\n`, { mode: 0o600 });
   return port;
 }

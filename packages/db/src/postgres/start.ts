@@ -21,7 +21,6 @@ export interface EmbeddedPostgresOptions {
   dataDir: string;
   /** The directory for the password file (mode 0600). */
   secretsDir: string;
-  port?: number;
   /** Set to false in tests. It is faster, but a power loss can corrupt the data. */
   isDurable?: boolean;
   log: (line: string) => void;
@@ -67,7 +66,7 @@ export async function startEmbeddedPostgres(options: EmbeddedPostgresOptions): P
   const password = known ?? generatePassword(options.secretsDir);
   if (!hasDatabase(dataDir)) await initialize(server, password);
   checkVersion(dataDir);
-  const port = await choosePort(dataDir, options.port);
+  const port = await choosePort(dataDir);
   const child = await launch(server, port);
   recordOwner(dataDir);
   const url = urlOf(password, port);

@@ -1,6 +1,6 @@
 /** Stores the fleet's incidents. */
 import type { Incident } from "@bulkhead/core/incidents";
-import { type Client, pageWithTies, toDate, toJson } from "../client.ts";
+import { type Client, pageWithTies, toDate, toDateOrNull, toJson } from "../client.ts";
 import { openNotices } from "./contacts.ts";
 
 interface Page {
@@ -41,11 +41,7 @@ export function incidentWrites(client: Client) {
     /** Inserts or updates an incident. */
     async keep(incident: Incident) {
       const { id, beganAt, endedAt } = incident;
-      const data = {
-        beganAt: toDate(beganAt),
-        endedAt: endedAt === null ? null : toDate(endedAt),
-        body: toJson(incident),
-      };
+      const data = { beganAt: toDate(beganAt), endedAt: toDateOrNull(endedAt), body: toJson(incident) };
       await client.incident.upsert({ where: { id }, create: { id, ...data }, update: data });
       await openNotices(client);
     },

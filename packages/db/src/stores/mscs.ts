@@ -3,7 +3,7 @@
  * a deleted pair. Bodies come from reports that have already been validated.
  */
 import type { FailoverRecord, PairOperation, ValidationReport } from "@bulkhead/core/mscs";
-import { type Client, pageWithTies, toDate, toJson, toJsonOrNull } from "../client.ts";
+import { type Client, pageWithTies, toDate, toDateOrNull, toJson, toJsonOrNull } from "../client.ts";
 import type { ValidationReport as ValidationModel } from "../generated/client.ts";
 
 /** The user or token that issued a command, as named in the audit log. */
@@ -170,7 +170,7 @@ function failoverData(record: FailoverRecord) {
   return {
     groupName: record.group,
     startedAt: toDate(record.startedAt),
-    endedAt: dateOrNull(record.endedAt),
+    endedAt: toDateOrNull(record.endedAt),
     body: toJson(record),
   };
 }
@@ -178,13 +178,9 @@ function failoverData(record: FailoverRecord) {
 function operationData(operation: PairOperation) {
   return {
     startedAt: toDate(operation.startedAt),
-    endedAt: dateOrNull(operation.endedAt),
+    endedAt: toDateOrNull(operation.endedAt),
     body: toJson(operation),
   };
-}
-
-function dateOrNull(at: number | null): Date | null {
-  return at === null ? null : toDate(at);
 }
 
 function validationFromRow({ body, deploymentId }: ValidationModel): ValidationRow {

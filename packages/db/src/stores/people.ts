@@ -1,7 +1,7 @@
 /** User accounts and their one-time links. Email addresses are stored in lowercase. */
 import type { FactorRule, Grant, Provider, RoleId } from "@bulkhead/core/people";
 import type { Cipher } from "../cipher.ts";
-import { type Client, toDate, toMs, toMsOrNull } from "../client.ts";
+import { type Client, toDate, toDateOrNull, toMs, toMsOrNull } from "../client.ts";
 import type { Passkey, PersonLink, User } from "../generated/client.ts";
 import { clustersColumn, grantColumns, grantFromRow } from "./grant-columns.ts";
 import type { Issuer } from "./one-time-credentials.ts";
@@ -112,7 +112,7 @@ export function peopleWrites(client: Client, cipher: Cipher) {
     },
     /** Replaces any earlier link for the address. */
     async addLink({ email, issuedAt, expiresAt, ...link }: PersonLinkRow & { tokenHash: string }) {
-      const times = { issuedAt: issuedAt === null ? null : toDate(issuedAt), expiresAt: toDate(expiresAt) };
+      const times = { issuedAt: toDateOrNull(issuedAt), expiresAt: toDate(expiresAt) };
       const data = { ...link, ...times, clusters: clustersColumn(link.clusters) };
       await client.personLink.upsert({ where: { email }, create: { email, ...data }, update: data });
     },

@@ -1,6 +1,6 @@
 /** API tokens and settings. */
 import type { Grant } from "@bulkhead/core/people";
-import { type Client, toDate, toMs, toMsOrNull } from "../client.ts";
+import { type Client, toDate, toDateOrNull, toMs, toMsOrNull } from "../client.ts";
 import type { ApiToken } from "../generated/client.ts";
 import { grantColumns, grantFromRow } from "./grant-columns.ts";
 
@@ -48,10 +48,7 @@ export function apiTokenWrites(client: Client) {
   return {
     ...apiTokenReads(client),
     async create({ createdAt, expiresAt, ...token }: NewToken) {
-      const times = {
-        createdAt: toDate(createdAt),
-        expiresAt: expiresAt === null ? null : toDate(expiresAt),
-      };
+      const times = { createdAt: toDate(createdAt), expiresAt: toDateOrNull(expiresAt) };
       await client.apiToken.create({ data: { ...token, ...grantColumns(token), ...times } });
     },
     async setRole(id: string, grant: Grant) {
