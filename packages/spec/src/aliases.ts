@@ -13,6 +13,7 @@ import {
   type Node,
   visit,
 } from "yaml";
+import { withRangeOf } from "./positions.ts";
 
 /** The number of values that aliases may add to a file, in total. */
 const aliasedValuesMax = 10_000;
@@ -45,11 +46,6 @@ export function expandAliases(document: Document): AliasError | null {
   });
   if (fault === null) mergeMaps(document);
   return fault;
-}
-
-function withRangeOf(copy: Node, { range }: Node): Node {
-  copy.range = range ?? null;
-  return copy;
 }
 
 function aliasErrorText(name: string, { isKnown, added }: { isKnown: boolean; added: number }) {

@@ -3,14 +3,12 @@
  * quoted number or boolean, a keyword in the wrong case, and a string that YAML parses as a number.
  */
 import { resourceTypes } from "@bulkhead/core/mscs";
-import { type Document, isCollection, isMap, isScalar, type Scalar } from "yaml";
+import { type Document, isMap, isScalar, type Scalar } from "yaml";
 import type { ZodError } from "zod";
-import type { Path } from "./positions.ts";
+import { type Path, withRangeOf } from "./positions.ts";
 import { preserveString } from "./preserve-strings.ts";
 import { fieldsAt } from "./schema-fields.ts";
-import { innermostIssues } from "./unions.ts";
-
-type Issue = ZodError["issues"][number];
+import { type Issue, innermostIssues } from "./unions.ts";
 
 /** The offsets of empty fields that are treated as omitted, by path. */
 export type OmittedFields = Map<string, number>;
@@ -90,9 +88,4 @@ function coerceCase(node: Scalar, values: readonly unknown[]): boolean {
   if (same === undefined || same === node.value) return false;
   node.value = same;
   return true;
-}
-
-function withRangeOf<T>(node: T, at: Scalar): T {
-  if (isCollection(node)) node.range = at.range ?? null;
-  return node;
 }

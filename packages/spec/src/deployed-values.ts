@@ -1,10 +1,8 @@
 /** Keeps deployed values readable after the schema has become stricter. A new check in the schema needs no code for this. */
 import type { Refusal } from "@bulkhead/core/fleet";
 import { asAlreadyDeployed } from "@bulkhead/core/plan";
-import type { ZodError } from "zod";
 import type { Problem } from "./problem.ts";
-
-export type Issue = ZodError["issues"][number];
+import type { Issue } from "./unions.ts";
 
 /** The members of an issue that hold no sentence: its code and place, the limit that it exceeds, and a check's `about`. */
 const issueData = ["code", "path", "minimum", "maximum", "format", "pattern", "values", "params", "about"];

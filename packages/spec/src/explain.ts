@@ -9,12 +9,10 @@ import { keyOffset, offsetOf, type Path, positionOf } from "./positions.ts";
 import type { Problem } from "./problem.ts";
 import { suggestField } from "./schema-fields.ts";
 import { missingSpaceError } from "./syntax-errors.ts";
-import { innermostIssues } from "./unions.ts";
+import { type Issue, innermostIssues } from "./unions.ts";
 
 /** A longer list is not useful. The remaining errors appear on the next attempt. */
 export const problemsMax = 100;
-
-type Issue = ZodError["issues"][number];
 
 export interface ParseContext {
   document: Document;

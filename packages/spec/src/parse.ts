@@ -7,14 +7,14 @@ import { type Refusal, readFields } from "@bulkhead/core/fleet";
 import { fleetFields, type Intent } from "@bulkhead/core/plan";
 import { type Document, isMap } from "yaml";
 import { coerceValues, type OmittedFields } from "./coercion.ts";
-import { type Issue, issueKey, outdatedWarning } from "./deployed-values.ts";
+import { issueKey, outdatedWarning } from "./deployed-values.ts";
 import { readDocument } from "./document.ts";
 import { emptyFieldWarnings } from "./empty-fields.ts";
 import { explain, problemsMax } from "./explain.ts";
 import { detectOtherFormat } from "./other-formats.ts";
 import type { Problem } from "./problem.ts";
 import { fleetSchema } from "./schema.ts";
-import { innermostIssues } from "./unions.ts";
+import { type Issue, innermostIssues } from "./unions.ts";
 
 /** `warnings` covers input that leaves no trace in the intent. It is absent if there are none. */
 export type ParseResult =

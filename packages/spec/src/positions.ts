@@ -1,5 +1,5 @@
 /** Converts a path or an offset in a fleet file into a line and column. */
-import { type Document, isMap, isNode, type LineCounter } from "yaml";
+import { type Document, isMap, isNode, type LineCounter, type Node } from "yaml";
 
 export type Path = readonly (string | number)[];
 
@@ -12,6 +12,12 @@ export interface Position {
 export function positionOf(lines: LineCounter, offset: number): Position {
   const { line, col } = lines.linePos(offset);
   return { line: Math.max(1, line), column: Math.max(1, col) };
+}
+
+/** Gives a new node the position of the one that it replaces, so that errors point there. */
+export function withRangeOf(node: Node, { range }: Node): Node {
+  node.range = range ?? null;
+  return node;
 }
 
 /** The offset of the node at the path or, for a missing field, of its nearest existing parent. */

@@ -1,5 +1,5 @@
 /** Parses a flat file of name-value settings, with the same input checks as a fleet file. */
-import { isMap, isNode, isScalar } from "yaml";
+import { isMap, isNode, isScalar, isSeq } from "yaml";
 import { readDocument } from "./document.ts";
 import { positionOf } from "./positions.ts";
 import type { Problem } from "./problem.ts";
@@ -41,8 +41,7 @@ function typedValue(node: unknown): Setting["value"] | undefined {
     if (node.value === null) return null;
     return typeof node.value === "string" ? node.value.trim() : (node.source ?? "");
   }
-  if (typeof node !== "object" || !("items" in node) || !Array.isArray(node.items) || isMap(node))
-    return undefined;
+  if (!isSeq(node)) return undefined;
   const items = node.items.map(typedValue);
   return items.every((item) => typeof item === "string") ? items : undefined;
 }

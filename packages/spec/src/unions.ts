@@ -1,7 +1,7 @@
 /** Finds the faulty value in a field that takes either a keyword or a map. Zod reports only that neither form fits. */
 import type { ZodError } from "zod";
 
-type Issue = ZodError["issues"][number];
+export type Issue = ZodError["issues"][number];
 
 const isInsideMap = ({ code, path }: Issue): boolean =>
   code === "unrecognized_keys" || typeof path[0] === "string";
