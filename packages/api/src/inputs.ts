@@ -1,12 +1,15 @@
 /** Input schemas that several procedures share. */
 import { type AuditFilter, auditOutcomes } from "@bulkhead/core/audit";
-import { type NameKind, nameProblem } from "@bulkhead/core/fleet";
+import { nameProblem } from "@bulkhead/core/fleet";
 import { roleIds } from "@bulkhead/core/people";
 import * as z from "zod";
 import { overridableRules } from "./context.ts";
 
 /** The name of a new node, checked against the naming rules. */
-export const nodeNameInput = newNameInput("node");
+export const nodeNameInput = z.string().superRefine((text, context) => {
+  const problem = nameProblem("node", text);
+  if (problem) context.addIssue({ code: "custom", message: `${problem.message}. ${problem.cure}` });
+});
 
 /** The name of an existing node, cluster, group or resource. Loosely checked, because a failed lookup lists the valid names. */
 export const nameInput = z
@@ -14,13 +17,6 @@ export const nameInput = z
   .min(1)
   .max(128)
   .regex(/^[^\p{C}\s:/]+$/u, "Enter a name without spaces, colons or slashes, for example web-1.");
-
-function newNameInput(kind: NameKind) {
-  return z.string().superRefine((text, context) => {
-    const problem = nameProblem(kind, text);
-    if (problem) context.addIssue({ code: "custom", message: `${problem.message}. ${problem.cure}` });
-  });
-}
 
 /** Excludes control characters and lone surrogates, some of which PostgreSQL cannot store. */
 const singleLinePattern = /^[^\p{Cc}\p{Cs}]*$/u;

@@ -15,6 +15,10 @@ export class RefusalError extends Error {
 
 /** Throws 403 with the refusal as data. */
 export function forbid(refusal: Refusal): never {
-  const cause = new RefusalError([refusal]);
-  throw new TRPCError({ code: "FORBIDDEN", message: cause.message, cause });
+  throw refusedWith("FORBIDDEN", [refusal]);
+}
+
+export function refusedWith(code: TRPCError["code"], refusals: readonly Refusal[]): TRPCError {
+  const cause = new RefusalError(refusals);
+  return new TRPCError({ code, message: cause.message, cause });
 }

@@ -14,7 +14,7 @@ import { isDisruptive } from "./disruptive-calls.ts";
 import { withoutLogs } from "./limits/logs.ts";
 import { limitedServices, type Reach } from "./limits/reach.ts";
 import { maskedServices } from "./masked-services.ts";
-import { forbid, RefusalError } from "./refusal-error.ts";
+import { forbid, RefusalError, refusedWith } from "./refusal-error.ts";
 import { transformer } from "./transformer.ts";
 
 /** The permission that a procedure requires. Every procedure has one in its meta. */
@@ -141,21 +141,16 @@ export const signInMessage = "Sign in, or send a valid API token as `Authorizati
 
 /** Throws 409 with the refusals as data, for conflicts with the current state. */
 export function refuse(refusals: readonly Refusal[]): never {
-  throw new TRPCError({ code: "CONFLICT", ...refusedOptions(refusals) });
+  throw refusedWith("CONFLICT", refusals);
 }
 
 /** Throws 422 with the refusals as data, for invalid input. */
 export function refuseInput(refusals: readonly Refusal[]): never {
-  throw new TRPCError({ code: "UNPROCESSABLE_CONTENT", ...refusedOptions(refusals) });
+  throw refusedWith("UNPROCESSABLE_CONTENT", refusals);
 }
 
 /** Throws 404 with a message that names the missing object and the fix. */
 export function notFound(what: string, cure: string, similar: readonly string[] = []): never {
   const message = `${what} was not found. ${didYouMean(similar) ?? cure}`;
   throw Object.assign(new TRPCError({ code: "NOT_FOUND", message }), similar.length > 0 && { similar });
-}
-
-function refusedOptions(refusals: readonly Refusal[]) {
-  const cause = new RefusalError(refusals);
-  return { message: cause.message, cause };
 }

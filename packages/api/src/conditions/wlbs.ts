@@ -179,12 +179,5 @@ function convergedHost(
     const why = `${host.node} is back, and takes only clients that no other host can for another ${duration(Math.max(1_000, status.failbackAt - now))}. Start it to end the wait.`;
     return { role: "active", word: "Failback delay", why };
   }
-  if (status.drainingCount > 0) {
-    return {
-      role: "ok",
-      word: "Converged",
-      why: drainingText(status),
-    };
-  }
-  return { role: "ok", word: "Converged", why: null };
+  return { role: "ok", word: "Converged", why: status.drainingCount > 0 ? drainingText(status) : null };
 }
