@@ -109,10 +109,10 @@ export function randomToken(): string {
   return randomBytes(32).toString("base64url");
 }
 
-async function readOrCreate(file: string, make: () => string): Promise<string> {
+export async function readOrCreate(file: string, make: () => string | Promise<string>): Promise<string> {
   const present = await readIfPresent(file);
   if (present !== null) return present;
-  const text = make();
+  const text = await make();
   await writeSecret(file, text);
   return text;
 }

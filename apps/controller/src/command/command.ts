@@ -1,6 +1,6 @@
 /** `bulkhead server` runs an installed controller. Its subcommands administer the controller locally. */
 import { hostname } from "node:os";
-import { Command, CommanderError, InvalidArgumentError } from "commander";
+import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { StartupError } from "../base/startup-error.ts";
 import { runController } from "../server/run.ts";
 import { backupTo, restoreFrom, type Terminal } from "./backup-commands.ts";
@@ -68,7 +68,7 @@ function addBackups(command: Command, terminal: Terminal): void {
 function settingsOf(command: Command): Settings {
   const { config = null } = command.opts<{ config?: string }>();
   const typed = Object.entries(fields).flatMap(([name, { option }]) => {
-    const value: unknown = command.getOptionValue(keyOf(option));
+    const value: unknown = command.getOptionValue(new Option(option).attributeName());
     return typeof value === "string" ? [[name, value]] : [];
   });
   return settingsFrom({
@@ -76,12 +76,6 @@ function settingsOf(command: Command): Settings {
     options: Object.fromEntries(typed) as Record<string, string>,
     env: process.env,
   });
-}
-
-/** Commander stores `--public-url <url>` as `publicUrl`. */
-function keyOf(option: string): string {
-  const [name = ""] = option.replace("--", "").split(" ");
-  return name.replace(/-(\w)/g, (_dash, letter: string) => letter.toUpperCase());
 }
 
 function tlsOf({ certificate, certificateKey }: Pick<Settings, "certificate" | "certificateKey">) {

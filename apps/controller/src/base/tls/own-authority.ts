@@ -10,7 +10,7 @@ import { isIP } from "node:net";
 import { hostname, networkInterfaces } from "node:os";
 import { join } from "node:path";
 import * as x509 from "@peculiar/x509";
-import { readIfPresent, writeSecret } from "../secret-files.ts";
+import { readIfPresent, readOrCreate, writeSecret } from "../secret-files.ts";
 import type { ServedCertificate } from "./certificate.ts";
 
 const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
@@ -34,14 +34,7 @@ export async function ownCertificate({
 }: OwnAuthorityOptions): Promise<ServedCertificate> {
   const directory = join(secretsDir, "tls");
   await mkdir(directory, { recursive: true, mode: 0o700 });
-  const kept = async (name: string, make: () => Promise<string>): Promise<string> => {
-    const file = join(directory, name);
-    const present = await readIfPresent(file);
-    if (present !== null) return present;
-    const text = await make();
-    await writeSecret(file, text);
-    return text;
-  };
+  const kept = (name: string, make: () => Promise<string>) => readOrCreate(join(directory, name), make);
   const authorityKey = await keysOf(await kept("authority.key", newKey));
   const authority = await kept("authority.crt", () => selfSigned(authorityKey, now));
   const key = await kept("server.key", newKey);

@@ -1,7 +1,7 @@
 /** One-time links for the initial setup, invitations and password resets. Their tokens are stored hashed. */
 import type { ApiContext } from "@bulkhead/api";
 import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
-import { type Db, sha256 } from "@bulkhead/db";
+import { type Db, sha256, type Tx } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import { systemEvent } from "../../base/audit-events.ts";
 import { randomToken } from "../../base/secret-files.ts";
@@ -61,7 +61,6 @@ interface LinkAction {
   restore(tx: Tx): Promise<void>;
   run(): Promise<unknown>;
 }
-type Tx = Parameters<Parameters<Db["change"]>[0]>[0];
 
 async function complete(options: SetupServiceOptions, input: Input): Promise<Refusal | null> {
   const { db, clock } = options;

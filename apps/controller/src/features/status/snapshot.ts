@@ -10,7 +10,7 @@ import type {
 import { getOwn, type Refusal } from "@bulkhead/core/fleet";
 import { type MaintenanceWindow, withServiceCauses } from "@bulkhead/core/incidents";
 import type { FailoverRecord, MscsPolicy } from "@bulkhead/core/mscs";
-import { changesBetween, maskedChanges, type NodePolicy } from "@bulkhead/core/plan";
+import { changesBetween, clustersOfNode, maskedChanges, type NodePolicy } from "@bulkhead/core/plan";
 import { type Problem, withRootCauses } from "@bulkhead/core/problems";
 import type { Service } from "@bulkhead/core/services";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
@@ -259,7 +259,7 @@ function nodeView(row: NodeRow, policy: NodePolicy | null, live: LiveFleet): Nod
   return {
     name: row.name,
     role: policy === null || policy.service === "none" ? null : policy.service,
-    cluster: clusterOf(policy),
+    cluster: clustersOfNode(policy)[0] ?? null,
     machineId: row.machineId,
     online: entry?.online ?? false,
     lastSeenAt: entry?.lastSeenAt ?? row.lastSeenAt,
@@ -283,17 +283,4 @@ function strayView(fleetCache: FleetCache, name: string): StrayPolicy | null {
   const sides = [given ? { [name]: given } : {}, { [name]: policy }] as const;
   const differences = getOwn(maskedChanges(...sides), name) ?? changesBetween(...sides)[0]?.lines ?? [];
   return { generation, issuedAt, differences };
-}
-
-function clusterOf(policy: NodePolicy | null): string | null {
-  switch (policy?.service) {
-    case "wlbs":
-      return policy.wlbs.cluster;
-    case "mscs":
-      return policy.mscs.cluster;
-    case "witness":
-      return policy.witness.cluster;
-    default:
-      return null;
-  }
 }

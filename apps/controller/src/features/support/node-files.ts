@@ -5,6 +5,7 @@ import { nodeUnits } from "@bulkhead/core/fields";
 import { closestNames, isSameName, logLineText } from "@bulkhead/core/fleet";
 import type { Masker } from "@bulkhead/core/secrets";
 import { fetchLogs } from "../nodes/node-logs.ts";
+import { placesOf } from "../status/members.ts";
 import { jsonText } from "./fleet-files.ts";
 import type { Sources } from "./sources.ts";
 
@@ -19,14 +20,7 @@ const linesPerUnit = 1_000;
 
 /** The named nodes and the members of the named clusters and pairs, or else all nodes. Those with problems come first. */
 export function chosenNodes(fleet: FleetSnapshot, names: readonly string[]): string[] | Missing {
-  const choices = [
-    ...fleet.nodes.map(({ name }) => ({ name, nodes: [name] })),
-    ...fleet.wlbs.map(({ name, hosts }) => ({ name, nodes: hosts.map(({ node }) => node) })),
-    ...fleet.mscs.map(({ name, nodes, witness }) => ({
-      name,
-      nodes: [...nodes.map((node) => node.name), ...(witness ? [witness.node] : [])],
-    })),
-  ];
+  const choices = [...fleet.nodes.map(({ name }) => ({ name, nodes: [name] })), ...placesOf(fleet)];
   const known = choices.map(({ name }) => name);
   const unknown = names.find((name) => !known.some((each) => isSameName(each, name)));
   if (unknown !== undefined)
