@@ -1,9 +1,8 @@
 /** Takes the started features through their lifecycle. An error in one of them never reaches the others. */
 import type { Services } from "@bulkhead/api";
 import type { Problem } from "@bulkhead/core/problems";
-import { silentLogger, systemClock } from "@bulkhead/runtime";
 import type { FastifyInstance } from "fastify";
-import { Failures } from "./failures.ts";
+import type { Failures } from "./failures.ts";
 import type { Base, Feature } from "./feature.ts";
 
 const tickMs = 1_000;
@@ -20,7 +19,7 @@ export class RunningFeatures {
   readonly #failures: Failures;
   #cancelTick = (): void => {};
 
-  constructor(failures: Failures = new Failures({ clock: systemClock, log: silentLogger })) {
+  constructor(failures: Failures) {
     this.#failures = failures;
   }
 

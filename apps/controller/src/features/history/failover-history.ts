@@ -33,12 +33,10 @@ export class FailoverHistory {
     this.#limit = new AttemptLimit(options.clock, { attempts: 60, windowMs: 60_000 });
   }
 
-  /** Loads the stored failovers. */
-  async open(pairs: readonly string[]): Promise<void> {
-    for (const pair of pairs) {
-      const query = { pair, group: null, before: null, limit: recentMax };
-      this.#pairs.set(pair, await this.#options.db.mscs.failovers(query));
-    }
+  /** Loads a pair's stored failovers. */
+  async open(pair: string): Promise<void> {
+    const query = { pair, group: null, before: null, limit: recentMax };
+    this.#pairs.set(pair, await this.#options.db.mscs.failovers(query));
   }
 
   /** Newest first, at most 32. */

@@ -21,7 +21,7 @@ export async function startHistory(base: Base, { nodes }: { nodes: NodesFeature 
   const reviews = new OperationReviews({ ...base, confirmations: nodes.confirmations });
   const operations = new OperationLog({ ...base, reviews });
   for (const { cluster } of mscsPairs(base.fleetCache.applied?.plan))
-    await base.failures.load(`the failovers of ${cluster}`, failovers.open([cluster]));
+    await base.failures.load(`the failovers of ${cluster}`, failovers.open(cluster));
   const proofs = new Proofs(base);
   await base.failures.load("the results of drills", proofs.open());
   nodes.hub.onStatus.add((node, status) => {

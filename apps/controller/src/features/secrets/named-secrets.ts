@@ -19,12 +19,6 @@ import { DeployedLiterals } from "./deployed-literals.ts";
 /** How many deployments are searched for literals at startup. */
 const deploymentsSearched = 50;
 
-/** The secrets that the applied plan uses in one cluster or pair. */
-interface Deployed {
-  cluster: string;
-  ids: string[];
-}
-
 export class NamedSecrets {
   readonly #db: Pick<Db, "secrets" | "deployments">;
   readonly #fleetCache: Pick<FleetCache, "applied">;
@@ -33,7 +27,8 @@ export class NamedSecrets {
   readonly #removed: SecretRow[] = [];
   readonly #literals = new DeployedLiterals();
   #byNode = new Map<string, Redactions>();
-  #deployed: { plan: Plan | undefined; clusters: Map<string, Deployed> } = {
+  /** The IDs of the secrets that the applied plan uses, by cluster or pair. */
+  #deployed: { plan: Plan | undefined; clusters: Map<string, string[]> } = {
     plan: undefined,
     clusters: new Map(),
   };
@@ -65,10 +60,10 @@ export class NamedSecrets {
   /** The deployed versions of a secret. */
   usesOf({ cluster, name }: Pick<SecretRow, "cluster" | "name">): { cluster: string; version: number }[] {
     const versions = this.#rows.filter((row) => row.cluster === cluster && row.name === name);
-    return [...this.#clusters().values()].flatMap((deployed) =>
+    return [...this.#clusters()].flatMap(([user, ids]) =>
       versions
-        .filter((row) => deployed.ids.includes(secretId(row)))
-        .map(({ version }) => ({ cluster: deployed.cluster, version })),
+        .filter((row) => ids.includes(secretId(row)))
+        .map(({ version }) => ({ cluster: user, version })),
     );
   }
 
@@ -86,7 +81,7 @@ export class NamedSecrets {
       const own = coversCluster({ clusters }, cluster)
         ? latest.filter((row) => row.cluster === cluster.toLowerCase())
         : [];
-      const ids = [...(this.#clusters().get(cluster)?.ids ?? []), ...[...ofFleet, ...own].map(secretId)];
+      const ids = [...(this.#clusters().get(cluster) ?? []), ...[...ofFleet, ...own].map(secretId)];
       return [...new Map(ids.map((id) => [secretNameOf(id), id])).values()].map((id) => ({ cluster, id }));
     });
   }
@@ -140,14 +135,11 @@ export class NamedSecrets {
     return this.#literals.of(node);
   }
 
-  #clusters(): Map<string, Deployed> {
+  #clusters(): Map<string, string[]> {
     const plan = this.#fleetCache.applied?.plan;
     if (plan === this.#deployed.plan) return this.#deployed.clusters;
-    const clusters = new Map<string, Deployed>();
-    for (const policy of [...wlbsClusters(plan), ...mscsPairs(plan)]) {
-      const { cluster } = policy;
-      clusters.set(cluster, { cluster, ids: secretsUsedBy(policy) });
-    }
+    const policies = [...wlbsClusters(plan), ...mscsPairs(plan)];
+    const clusters = new Map(policies.map((policy) => [policy.cluster, secretsUsedBy(policy)]));
     if (plan) this.#literals.add([...Object.values(plan.intent.wlbs), ...Object.values(plan.intent.mscs)]);
     this.#deployed = { plan, clusters };
     return clusters;

@@ -201,15 +201,9 @@ async function readMarkers(
   range: TimeRange,
 ): Promise<HistoryMarker[]> {
   const plan = fleetCache.applied?.plan;
-  const isOwn = (policy: { cluster: string }) => policy.cluster === cluster;
-  const nodes =
-    tier === "wlbs"
-      ? wlbsClusters(plan)
-          .find(isOwn)
-          ?.hosts.map(({ node }) => node)
-      : mscsPairs(plan)
-          .find(isOwn)
-          ?.nodes.map(({ node }) => node);
+  const policies = tier === "wlbs" ? wlbsClusters(plan) : mscsPairs(plan);
+  const policy = policies.find((one) => one.cluster === cluster);
+  const nodes = policy && ("hosts" in policy ? policy.hosts : policy.nodes).map(({ node }) => node);
   const deployments = await db.serviceHistory.deployments(nodes ?? [], range);
   const incidents = await db.serviceHistory.incidents({ kind: tier, name: cluster }, range);
   const markers: HistoryMarker[] = [
