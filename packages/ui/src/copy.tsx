@@ -28,25 +28,14 @@ function useCopied(): [boolean, (text: string) => void] {
 }
 
 /** A short monospace value that is copied on click. */
-export function CopyValue({
-  value,
-  shown,
-  className,
-}: {
-  value: string;
-  shown?: string;
-  className?: string;
-}) {
+export function CopyValue({ value, shown }: { value: string; shown?: string }) {
   const [copied, copy] = useCopied();
   return (
     <button
       type="button"
       onClick={() => copy(value)}
       title={copied ? "Copied" : `Copy ${value}`}
-      className={cn(
-        "group inline-flex max-w-full items-center gap-1 rounded-sm font-mono text-[0.93em] hover:text-active",
-        className,
-      )}
+      className="group inline-flex max-w-full items-center gap-1 rounded-sm font-mono text-[0.93em] hover:text-active"
     >
       <span className="truncate">{shown ?? value}</span>
       {copied ? (

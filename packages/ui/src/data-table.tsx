@@ -12,7 +12,6 @@ import { SearchField } from "./search-field.tsx";
 import { type Sorting, sortedKeys } from "./sort.ts";
 
 export interface Column<Row> {
-  id?: string;
   /** Must be unique within the table. */
   header: string;
   /** The plain value for sorting and export. Columns without one are neither sortable nor exported. */
@@ -35,7 +34,6 @@ export interface DataTableProps<Row> {
   empty?: ReactNode;
   /** The header of the column to sort by initially, in ascending order. */
   initialSort?: string;
-  rowClassName?: (row: Row) => string | undefined;
   /** The key of the selected row, which is highlighted and marked with `aria-current`. */
   currentKey?: string | null;
   exportable?: boolean;
@@ -114,13 +112,7 @@ function PlainTable<Row>(props: DataTableProps<Row>) {
             {order.map((key) => {
               const row = byKey.get(key);
               return row === undefined ? null : (
-                <BodyRow
-                  key={key}
-                  row={row}
-                  columns={columns}
-                  className={props.rowClassName?.(row)}
-                  isCurrent={props.currentKey === key}
-                />
+                <BodyRow key={key} row={row} columns={columns} isCurrent={props.currentKey === key} />
               );
             })}
           </tbody>
@@ -178,12 +170,10 @@ function HeaderCell<Row>({
 function BodyRow<Row>({
   row,
   columns,
-  className,
   isCurrent,
 }: {
   row: Row;
   columns: readonly Column<Row>[];
-  className: string | undefined;
   isCurrent: boolean;
 }) {
   return (
@@ -192,7 +182,6 @@ function BodyRow<Row>({
       className={cn(
         "border-t bg-surface hover:bg-sunken",
         isCurrent && "bg-active-soft shadow-[inset_3px_0_0_var(--color-active)] hover:bg-active-soft",
-        className,
       )}
     >
       {columns.map((column) => (

@@ -9,19 +9,17 @@ const itemStyles =
 export function Menu({
   trigger,
   children,
-  align = "end",
   defaultOpen = false,
 }: {
   trigger: ReactElement;
   children: ReactNode;
-  align?: "start" | "end";
   defaultOpen?: boolean;
 }) {
   return (
     <Base.Root defaultOpen={defaultOpen}>
       <Base.Trigger render={trigger} />
       <Base.Portal>
-        <Base.Positioner align={align} sideOffset={6} className="z-50 outline-none">
+        <Base.Positioner align="end" sideOffset={6} className="z-50 outline-none">
           <Base.Popup className="max-h-(--available-height) min-w-44 overflow-y-auto rounded-md bg-surface p-1 shadow-(--shadow) outline-none transition-opacity duration-150 data-[ending-style]:opacity-0 data-[starting-style]:opacity-0">
             {children}
           </Base.Popup>
@@ -48,13 +46,11 @@ export function MenuItem({
   );
 }
 
-const groupLabelStyles = "px-2 pt-1.5 pb-1 text-[12px] text-muted";
-
 /** A labeled group of related items. */
 export function MenuGroup({ label, children }: { label: string; children: ReactNode }) {
   return (
     <Base.Group>
-      <Base.GroupLabel className={groupLabelStyles}>{label}</Base.GroupLabel>
+      <Base.GroupLabel className="px-2 pt-1.5 pb-1 text-[12px] text-muted">{label}</Base.GroupLabel>
       {children}
     </Base.Group>
   );
@@ -81,8 +77,7 @@ export function MenuRadioGroup<T extends string>(props: {
   options: readonly { value: T; label: string }[];
 }) {
   return (
-    <Base.Group>
-      <Base.GroupLabel className={groupLabelStyles}>{props.label}</Base.GroupLabel>
+    <MenuGroup label={props.label}>
       <Base.RadioGroup value={props.value} onValueChange={(value: T) => props.onChange(value)}>
         {props.options.map((option) => (
           <Base.RadioItem key={option.value} value={option.value} className={itemStyles} closeOnClick>
@@ -93,7 +88,7 @@ export function MenuRadioGroup<T extends string>(props: {
           </Base.RadioItem>
         ))}
       </Base.RadioGroup>
-    </Base.Group>
+    </MenuGroup>
   );
 }
 

@@ -77,15 +77,9 @@ export function EmptyState({
 }
 
 /** A wrapping row of labeled values. */
-export function SummaryList({
-  items,
-  className,
-}: {
-  items: readonly { term: string; value: ReactNode }[];
-  className?: string;
-}) {
+export function SummaryList({ items }: { items: readonly { term: string; value: ReactNode }[] }) {
   return (
-    <dl className={clsx("flex flex-wrap gap-x-8 gap-y-3", className)}>
+    <dl className="flex flex-wrap gap-x-8 gap-y-3">
       {items.map((item) => (
         <div key={item.term} className="min-w-0">
           <dt className="text-[12px] text-muted">{item.term}</dt>

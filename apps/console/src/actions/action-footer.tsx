@@ -8,11 +8,10 @@ import { auditPath } from "../paths.ts";
 interface ActionFooterProps {
   /** The cluster or pair to filter the audit log by. */
   about: string;
-  close?: string;
   onClose: () => void;
 }
 
-export function ActionFooter({ about, close = "Close", onClose }: ActionFooterProps) {
+export function ActionFooter({ about, onClose }: ActionFooterProps) {
   const button = useRef<HTMLButtonElement>(null);
   // The submit button is gone, so focus would otherwise fall back to the page behind the dialog.
   useEffect(() => button.current?.focus(), []);
@@ -22,7 +21,7 @@ export function ActionFooter({ about, close = "Close", onClose }: ActionFooterPr
         View in audit log
       </Link>
       <Button ref={button} variant="primary" onClick={onClose}>
-        {close}
+        Close
       </Button>
     </div>
   );

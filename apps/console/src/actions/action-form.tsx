@@ -11,8 +11,8 @@ import { ObstacleContext } from "./obstacle.ts";
 
 export interface ActionFormProps {
   lines: readonly Effect[];
-  /** The name that the user must type to confirm, or null if a click is enough. */
-  typed: string | null;
+  /** The name that the user must type to confirm. Without one, a click is enough. */
+  typed?: string | null;
   /** The equivalent CLI command. */
   shell: string;
   button: string;
@@ -29,7 +29,7 @@ export interface ActionFormProps {
 }
 
 export function ActionForm(props: ActionFormProps) {
-  const { lines, typed: requiredName, command } = props;
+  const { lines, typed: requiredName = null, command } = props;
   const [typed, setTyped] = useState("");
   const isTyped = requiredName === null || typed.trim() === requiredName;
   const obstacle = useContext(ObstacleContext);

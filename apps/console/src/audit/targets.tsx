@@ -27,23 +27,19 @@ export function Targets({ headSeq }: { headSeq: number }) {
   const [open, setOpen] = useState<Target | "new" | null>(null);
   const columns: Column<Target>[] = [
     {
-      id: "url",
       header: "Target",
       cell: ({ url }) => <span className="block min-w-44 font-medium break-all">{url}</span>,
     },
     {
-      id: "format",
       header: "Format",
       cell: ({ type, format }) => targetFormatText(type, format.toUpperCase()),
     },
     {
-      id: "sent",
       header: "Last record sent",
       cell: ({ sentSeq }) => (sentSeq === 0 ? "none" : count(sentSeq)),
     },
-    { id: "state", header: "State", cell: (target) => <TargetState target={target} headSeq={headSeq} /> },
+    { header: "State", cell: (target) => <TargetState target={target} headSeq={headSeq} /> },
     {
-      id: "actions",
       header: "",
       align: "right",
       cell: (target) =>

@@ -10,11 +10,6 @@ export function useRange(): (typeof ranges)[number] {
 }
 
 export function RangeTabs({ path }: { path: string }) {
-  const tabs = ranges.map((id) => ({
-    id,
-    label: `Last ${id}`,
-    href: `${path}&range=${id}`,
-    role: undefined,
-  }));
+  const tabs = ranges.map((id) => ({ id, label: `Last ${id}`, href: `${path}&range=${id}` }));
   return <ViewTabs label="Time range" tabs={tabs} here={useRange()} />;
 }

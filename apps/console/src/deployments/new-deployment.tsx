@@ -36,8 +36,8 @@ import { YamlEditor } from "./yaml-editor.tsx";
 const breadcrumb = <Link href="/changes">Changes</Link>;
 
 const tabs = [
-  { id: "forms", label: "Forms", href: draftPath, role: undefined },
-  { id: "editor", label: "YAML", href: newDeploymentPath, role: undefined },
+  { id: "forms", label: "Forms", href: draftPath },
+  { id: "editor", label: "YAML", href: newDeploymentPath },
 ] as const;
 
 type View = (typeof tabs)[number]["id"];

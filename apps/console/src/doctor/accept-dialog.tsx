@@ -33,7 +33,6 @@ function AcceptForm({ id, onClose }: { id: string; onClose: () => void }) {
   return (
     <ActionForm
       lines={[{ text: "The risk stays listed, but no longer affects the verdict.", isDisruptive: false }]}
-      typed={null}
       shell={`bulkhead doctor --accept ${id} --reason '${reason.replaceAll("'", "'\\''")}'`}
       button="Accept risk"
       waiting="Accepting…"

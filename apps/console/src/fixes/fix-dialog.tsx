@@ -115,7 +115,6 @@ function FinishMaintenance({ action, onClose }: Props<"finishMaintenance">) {
       lines={[
         harmless(`The maintenance ends, and ${action.node} returns to service. Finish the work on it first.`),
       ]}
-      typed={null}
       shell={describeAction(action).command}
       button="Return to service"
       waiting="Sending"
@@ -148,7 +147,6 @@ function TestContact({ action, onClose }: Props<"testContact">) {
   return (
     <ActionForm
       lines={[harmless(`${action.contact} receives a test message.`)]}
-      typed={null}
       shell={describeAction(action).command}
       button="Send test"
       waiting="Sending"
@@ -179,7 +177,6 @@ function RestartUnit({ action, onClose }: Props<"restartUnit">) {
   return (
     <ActionForm
       lines={[confirm ? disruptive(`${effect} Its open connections are closed.`) : harmless(effect)]}
-      typed={null}
       shell={describeAction(action).command}
       button="Restart"
       waiting="Restarting"

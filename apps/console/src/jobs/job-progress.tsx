@@ -138,7 +138,6 @@ function CancelButton({ job: { id, kind, cancel, isHeld } }: { job: Job }) {
       <Dialog open={isOpen} onOpenChange={setOpen} title={`Cancel this ${name}?`}>
         <ActionForm
           lines={[harmless(cancel.effect)]}
-          typed={null}
           shell={`bulkhead ${kind === "deployment" ? "deployments" : "jobs"} cancel ${id.slice(0, 8)}`}
           button={`Cancel ${name}`}
           closeButton={isHeld ? "Keep it held" : "Keep running"}

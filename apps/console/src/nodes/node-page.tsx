@@ -41,7 +41,7 @@ export function NodePage({ name }: { name: string }) {
   const node = fleet?.nodes.find((each) => each.name.toLowerCase() === name.toLowerCase());
   if (!fleet || !node) return <MissingPage kind="Machine" name={name} breadcrumb={nodesLink} />;
   const view = views.find(({ id }) => id === params.get("view"))?.id ?? "overview";
-  const tabs = views.map((tab) => ({ ...tab, href: nodePath(node.name, tab.id), role: undefined }));
+  const tabs = views.map((tab) => ({ ...tab, href: nodePath(node.name, tab.id) }));
   const { role, word, why } = machineState(fleet, node.name);
   const state =
     link === "broken" ? ({ role: "unknown", word: `Last known state: ${word}` } as const) : { role, word };

@@ -33,32 +33,23 @@ export function Contacts() {
   const [open, setOpen] = useState<Contact | "new" | null>(null);
   const columns: Column<Contact>[] = [
     {
-      id: "name",
       header: "Name",
       value: ({ name }) => name,
       cell: ({ name }) => <span className="font-medium">{name}</span>,
     },
+    { header: "Type", value: ({ kind }) => contactKinds[kind].title },
     {
-      id: "kind",
-      header: "Type",
-      value: ({ kind }) => contactKinds[kind].title,
-      cell: ({ kind }) => contactKinds[kind].title,
-    },
-    {
-      id: "to",
       header: "To",
       cell: ({ settings }) => (
         <span className="block min-w-44 break-words">{settings["to"] ?? "secret address"}</span>
       ),
     },
     {
-      id: "least",
       header: "Notify on",
       cell: ({ least }) => (least === "error" ? "errors" : "errors and warnings"),
     },
-    { id: "state", header: "State", cell: (contact) => <ContactState contact={contact} /> },
+    { header: "State", cell: (contact) => <ContactState contact={contact} /> },
     {
-      id: "actions",
       header: "",
       align: "right",
       cell: (contact) => (

@@ -20,21 +20,18 @@ export function OneTimeCredentials() {
   const revoke = useMutation(trpc.credentials.revoke.mutationOptions({ onSettled }));
   const columns: Column<Credential>[] = [
     {
-      id: "subject",
       header: "For",
       value: ({ subject }) => subject,
       cell: (credential) => <span className="font-medium">{subjectText(credential)}</span>,
     },
-    { id: "kind", header: "Type", value: kindText, cell: kindText },
-    { id: "issuer", header: "Issued by", value: issuerText, cell: issuerText },
+    { header: "Type", value: kindText },
+    { header: "Issued by", value: issuerText },
     {
-      id: "expires",
       header: "Expires",
       value: ({ expiresAt }) => expiresAt,
       cell: ({ expiresAt }) => <TimeAgo at={expiresAt} ahead />,
     },
     {
-      id: "actions",
       header: "",
       align: "right",
       cell: ({ id, subject }) => (

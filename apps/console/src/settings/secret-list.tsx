@@ -39,16 +39,14 @@ export function SecretList() {
   const close = () => setEditing(null);
   const columns: Column<SecretView>[] = [
     {
-      id: "name",
       header: "Name",
       value: ({ name }) => name,
       cell: ({ name }) => <span className="font-medium">{name}</span>,
     },
-    { id: "scope", header: "Available to", value: scopeText, cell: scopeText },
-    { id: "uses", header: "Deployed in", cell: (secret) => <Uses secret={secret} deployed={deployed} /> },
-    { id: "version", header: "Version", value: ({ version }) => version, cell: ({ version }) => version },
+    { header: "Available to", value: scopeText },
+    { header: "Deployed in", cell: (secret) => <Uses secret={secret} deployed={deployed} /> },
+    { header: "Version", value: ({ version }) => version, cell: ({ version }) => version },
     {
-      id: "set",
       header: "Last set",
       value: ({ setAt }) => setAt,
       cell: ({ setAt, setBy }) => (
@@ -58,7 +56,6 @@ export function SecretList() {
       ),
     },
     {
-      id: "actions",
       header: "",
       align: "right",
       cell: (secret) => (

@@ -69,7 +69,7 @@ const sections = [
 export function SettingsPage() {
   const wanted = useSearchParams().get("page");
   const here = settingsPages.find(({ id }) => id === wanted)?.id ?? "profile";
-  const tabs = settingsPages.map((tab) => ({ ...tab, href: settingsPath(tab.id), role: undefined }));
+  const tabs = settingsPages.map((tab) => ({ ...tab, href: settingsPath(tab.id) }));
   return (
     <Page title="Settings">
       <ViewTabs label="Settings pages" tabs={tabs} here={here} />

@@ -32,39 +32,29 @@ export function Tokens() {
   const { list, create, revoke } = useTokens();
   const columns: Column<Token>[] = [
     {
-      id: "name",
       header: "Name",
       value: (token) => token.name,
       cell: (token) => <span className="font-medium">{token.name}</span>,
     },
+    { header: "Role", value: (token) => roles[token.role].title },
+    { header: "Clusters", value: clustersText },
+    { header: "Issued by", value: issuerText },
     {
-      id: "role",
-      header: "Role",
-      value: (token) => roles[token.role].title,
-      cell: (token) => roles[token.role].title,
-    },
-    { id: "clusters", header: "Clusters", value: clustersText, cell: clustersText },
-    { id: "issuer", header: "Issued by", value: issuerText, cell: issuerText },
-    {
-      id: "created",
       header: "Created",
       value: (token) => token.createdAt,
       cell: (token) => <TimeAgo at={token.createdAt} />,
     },
     {
-      id: "used",
       header: "Last used",
       value: (token) => token.lastUsedAt,
       cell: (token) => <TimeAgo at={token.lastUsedAt} />,
     },
     {
-      id: "ends",
       header: "Expires",
       value: (token) => token.expiresAt,
       cell: (token) => <Expiry at={token.expiresAt} />,
     },
     {
-      id: "actions",
       header: "",
       align: "right",
       cell: (token) => (

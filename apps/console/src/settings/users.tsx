@@ -41,14 +41,12 @@ export function Users() {
   const { list, invite, reset, resetFactors, unblock, setRole, end } = useUsers();
   const columns: Column<User>[] = [
     {
-      id: "name",
       header: "Name",
       value: ({ name }) => name,
       cell: ({ name }) => <span className="font-medium">{name ?? "–"}</span>,
     },
-    { id: "email", header: "Email address", value: ({ email }) => email, cell: ({ email }) => email },
+    { header: "Email address", value: ({ email }) => email },
     {
-      id: "role",
       header: "Role",
       value: ({ role }) => role,
       cell: ({ email, role, signsInBy }) =>
@@ -64,7 +62,6 @@ export function Users() {
         ),
     },
     {
-      id: "clusters",
       header: "Clusters",
       value: clustersText,
       cell: ({ email, role, clusters, signsInBy }) =>
@@ -78,9 +75,8 @@ export function Users() {
           clustersText({ clusters })
         ),
     },
-    { id: "by", header: "Sign-in methods", value: signInMethodsText, cell: signInMethodsText },
+    { header: "Sign-in methods", value: signInMethodsText },
     {
-      id: "seen",
       header: "Last sign-in",
       value: ({ lastSignInAt }) => lastSignInAt,
       cell: ({ lastSignInAt, invitedUntil }) =>
@@ -93,7 +89,6 @@ export function Users() {
         ),
     },
     {
-      id: "actions",
       header: "",
       align: "right",
       cell: ({ email, name, invitedUntil, signsInBy, isBlocked }) =>

@@ -17,7 +17,7 @@ export interface ViewTab {
   label: string;
   href: string;
   /** The worst state in the tab, or undefined if it has none. */
-  role: StateRole | undefined;
+  role?: StateRole | undefined;
 }
 
 /** @param here The ID of the current tab. */

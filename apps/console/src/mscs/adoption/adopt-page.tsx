@@ -110,9 +110,9 @@ function Body({ report }: { report: AdoptionReport }) {
         </Notice>
       ) : null}
       <AddToDraft report={report} />
-      <Items title="Rewritten by Bulkhead" items={changes} empty="None." />
-      <Items title="Managed without changes" items={asIs} empty="None." />
-      <Items title="Left unchanged, and not in the fleet file" items={kept} empty="None." />
+      <Items title="Rewritten by Bulkhead" items={changes} />
+      <Items title="Managed without changes" items={asIs} />
+      <Items title="Left unchanged, and not in the fleet file" items={kept} />
       <Section title="Fleet file for this pair">
         <CopyBlock label="Fleet file" text={fleetFile} />
       </Section>
@@ -120,11 +120,11 @@ function Body({ report }: { report: AdoptionReport }) {
   );
 }
 
-function Items({ title, items, empty }: { title: string; items: readonly AdoptionItem[]; empty: string }) {
+function Items({ title, items }: { title: string; items: readonly AdoptionItem[] }) {
   return (
     <Section title={title} note={plural(items.length, "object")}>
       {items.length === 0 ? (
-        <p className="text-muted">{empty}</p>
+        <p className="text-muted">None.</p>
       ) : (
         <dl className="divide-y rounded-md border bg-surface">
           {items.map(({ object, text }) => (

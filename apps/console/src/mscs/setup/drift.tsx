@@ -26,17 +26,17 @@ const columns: Column<Line>[] = [
   {
     header: "Deployed",
     value: ({ wanted }) => wanted,
-    cell: ({ wanted }) => <ConfigValue text={wanted} missing="absent" />,
+    cell: ({ wanted }) => <ConfigValue text={wanted} />,
   },
   {
     header: "In Pacemaker",
     value: ({ found }) => found,
-    cell: ({ found }) => <ConfigValue text={found} missing="absent" />,
+    cell: ({ found }) => <ConfigValue text={found} />,
   },
 ];
 
-function ConfigValue({ text, missing }: { text: string | null; missing: string }) {
-  if (text === null) return <span className="text-muted">{missing}</span>;
+function ConfigValue({ text }: { text: string | null }) {
+  if (text === null) return <span className="text-muted">absent</span>;
   return <span className="font-mono text-[12px] break-all whitespace-pre-wrap">{text}</span>;
 }
 

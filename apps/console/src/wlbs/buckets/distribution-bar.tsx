@@ -1,12 +1,11 @@
 /** A stacked bar that shows each host's share of a rule. */
 
 import { percent } from "@bulkhead/core/format";
-import { cn } from "@bulkhead/ui/cn.ts";
 import { hostColor } from "../../charts/host-color.ts";
 import { bucketCount, type Share } from "./bucket-model.ts";
 
 /** Unowned buckets are hatched. Hosts keep a fixed order, so a change only affects segment widths. */
-export function DistributionBar({ shares, className }: { shares: readonly Share[]; className?: string }) {
+export function DistributionBar({ shares }: { shares: readonly Share[] }) {
   const owned = shares.filter((share) => share.owned > 0);
   const unowned = bucketCount - owned.reduce((sum, share) => sum + share.owned, 0);
   const texts = owned.map((share) => `${share.node} ${percent(share.owned, bucketCount)}`);
@@ -16,7 +15,7 @@ export function DistributionBar({ shares, className }: { shares: readonly Share[
       role="img"
       aria-label={`Distribution: ${texts.join(", ")}`}
       title={texts.join("\n")}
-      className={cn("hatched flex h-2.5 overflow-hidden rounded-[3px] bg-line/60", className)}
+      className="hatched flex h-2.5 overflow-hidden rounded-[3px] bg-line/60"
     >
       {owned.map((share) => (
         <span

@@ -82,7 +82,6 @@ function RotateDialog({
     >
       <ActionForm
         lines={rotationEffects}
-        typed={null}
         shell={rotateKeyLine(cluster.name)}
         button="Rotate key"
         waiting="Starting"

@@ -73,7 +73,6 @@ function SwitchForm({ cluster, to, onClose }: Props) {
         harmless("If a step fails, the switch is undone."),
         ...warnings.map(disruptive),
       ]}
-      typed={null}
       shell={switchLine(cluster, { to, force: false })}
       button={to === "cluster" ? "Switch" : "Switch back"}
       closeButton={run.isPending ? "Close" : "Cancel"}
