@@ -1,6 +1,8 @@
 /** A dropdown menu. */
 import { Menu as Base } from "@base-ui/react/menu";
+import { Ellipsis } from "lucide-react";
 import type { ReactElement, ReactNode } from "react";
+import { Button, type ButtonProps } from "./button.tsx";
 
 const itemStyles =
   "flex w-full cursor-default items-center gap-2 rounded-sm px-2 py-1.5 text-dense outline-none select-none data-[disabled]:opacity-50 data-[highlighted]:bg-sunken [&_svg]:size-4 [&_svg]:shrink-0 [&_svg]:text-muted";
@@ -27,6 +29,16 @@ export function Menu({
       </Base.Portal>
     </Base.Root>
   );
+}
+
+/** A menu behind an ellipsis button. `label` is the button's accessible name. */
+export function EllipsisMenu({ label, children, ...button }: ButtonProps & { label: string }) {
+  const trigger = (
+    <Button size="icon" aria-label={label} {...button}>
+      <Ellipsis aria-hidden />
+    </Button>
+  );
+  return <Menu trigger={trigger}>{children}</Menu>;
 }
 
 /** A single menu item. */

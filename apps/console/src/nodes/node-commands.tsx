@@ -1,8 +1,7 @@
 /** The commands on a node's page: one button, and a menu with the rest. */
 import type { FleetSnapshot } from "@bulkhead/api";
-import { Button } from "@bulkhead/ui/button.tsx";
-import { Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
-import { Ellipsis, PackageCheck } from "lucide-react";
+import { EllipsisMenu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
+import { PackageCheck } from "lucide-react";
 import { useState } from "react";
 import { ActionItem } from "../actions/action-item.tsx";
 import { MaintenanceMenuItem } from "../actions/maintenance-menu-item.tsx";
@@ -37,13 +36,7 @@ export function NodeCommands({ fleet, node }: { fleet: FleetSnapshot; node: Flee
   return (
     <>
       <ServiceButton name={name} recovery={recovery} variant="primary" />
-      <Menu
-        trigger={
-          <Button size="icon" aria-label={`Actions for ${name}`}>
-            <Ellipsis aria-hidden />
-          </Button>
-        }
-      >
+      <EllipsisMenu label={`Actions for ${name}`}>
         {recovery ? <ServiceMenuItems name={name} /> : <MaintenanceMenuItem on={name} />}
         <ActionItem
           needs="operate"
@@ -55,7 +48,7 @@ export function NodeCommands({ fleet, node }: { fleet: FleetSnapshot; node: Flee
         <MachineMenuItems onReplace={() => setDialog("replace")} onRevoke={() => setDialog("revoke")} />
         {asHost ? <AdvancedHostItems {...asHost} /> : null}
         {asPairNode ? <AdvancedNodeItems {...asPairNode} /> : null}
-      </Menu>
+      </EllipsisMenu>
       <PatchDialog
         subject={isTakingOut || dialog === "patch" ? { node: name, isMaintenance: isTakingOut } : null}
         onClose={close}

@@ -2,13 +2,11 @@
 
 import { type FleetSnapshot } from "@bulkhead/api";
 import { machineState } from "@bulkhead/api/conditions";
-import { Button } from "@bulkhead/ui/button.tsx";
 import { CopyValue } from "@bulkhead/ui/copy.tsx";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
-import { Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
+import { EllipsisMenu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
-import { Ellipsis } from "lucide-react";
 import { ServiceMenuItems } from "../jobs/service-control.tsx";
 import { NodeLink } from "../node-link.tsx";
 import { mscsPath, wlbsPath } from "../paths.ts";
@@ -157,17 +155,11 @@ export function NodesTable({ fleet, onReplace, onRevoke }: NodesTableProps) {
     align: "right",
     className: "sticky right-0 bg-inherit",
     cell: (node) => (
-      <Menu
-        trigger={
-          <Button variant="quiet" size="icon" aria-label={`Actions for ${node.name}`}>
-            <Ellipsis aria-hidden />
-          </Button>
-        }
-      >
+      <EllipsisMenu label={`Actions for ${node.name}`} variant="quiet">
         <ServiceMenuItems name={node.name} />
         <MenuSeparator />
         <MachineMenuItems onReplace={() => onReplace(node)} onRevoke={() => onRevoke(node)} />
-      </Menu>
+      </EllipsisMenu>
     ),
   };
   return (

@@ -10,11 +10,10 @@ import {
 import { serviceId } from "@bulkhead/core/fleet";
 import { plural } from "@bulkhead/core/format";
 import { isOwnerless, placeOf, type VerbFor } from "@bulkhead/core/mscs";
-import { Button } from "@bulkhead/ui/button.tsx";
-import { Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
+import { EllipsisMenu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
-import { Ellipsis, Pencil, Plus } from "lucide-react";
+import { Pencil, Plus } from "lucide-react";
 import { ActionItem } from "../../actions/action-item.tsx";
 import { ActionLink } from "../../actions/action-link.tsx";
 import { useDenialReason } from "../../auth/role.ts";
@@ -122,13 +121,7 @@ function GroupActions({ cluster, group, onAction }: GroupProps) {
     <div className="grid justify-items-end gap-1">
       <div className="flex gap-1">
         <CommandButton {...commands} verb={first} />
-        <Menu
-          trigger={
-            <Button size="icon" aria-label={`Actions for ${serviceId(cluster.name, group.name)}`}>
-              <Ellipsis aria-hidden />
-            </Button>
-          }
-        >
+        <EllipsisMenu label={`Actions for ${serviceId(cluster.name, group.name)}`}>
           <CommandItems {...commands} except={first} />
           <MenuSeparator />
           <ActionItem
@@ -137,7 +130,7 @@ function GroupActions({ cluster, group, onAction }: GroupProps) {
             label="Edit properties"
             onSelect={() => goTo(groupFormPath(cluster.name, group.name))}
           />
-        </Menu>
+        </EllipsisMenu>
       </div>
       {blocked ? <p className="max-w-72 text-right text-[12px] text-muted">{blocked}</p> : null}
     </div>

@@ -4,11 +4,10 @@ import { type GroupView, isAllOnline, type MscsCluster, resourceCondition } from
 import { outputText, serviceId } from "@bulkhead/core/fleet";
 import { plural } from "@bulkhead/core/format";
 import { resourceSummary, resourceTitle } from "@bulkhead/core/mscs";
-import { Button } from "@bulkhead/ui/button.tsx";
 import { cn } from "@bulkhead/ui/cn.ts";
-import { Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
+import { EllipsisMenu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
-import { ArrowDown, Ellipsis, Pencil } from "lucide-react";
+import { ArrowDown, Pencil } from "lucide-react";
 import { ActionItem } from "../../actions/action-item.tsx";
 import { goTo } from "../../navigation.ts";
 import { resourceFormPath } from "../../paths.ts";
@@ -121,17 +120,10 @@ function Failures({ resource: { failCount, policy } }: { resource: PlacedResourc
 
 function ResourceMenu({ cluster, group, resource, onAction }: ResourceProps) {
   return (
-    <Menu
-      trigger={
-        <Button
-          variant="quiet"
-          size="icon"
-          className="size-7"
-          aria-label={`Actions for resource ${resource.name} of ${serviceId(cluster.name, group.name)}`}
-        >
-          <Ellipsis aria-hidden />
-        </Button>
-      }
+    <EllipsisMenu
+      label={`Actions for resource ${resource.name} of ${serviceId(cluster.name, group.name)}`}
+      variant="quiet"
+      className="size-7"
     >
       <CommandItems
         cluster={cluster}
@@ -145,6 +137,6 @@ function ResourceMenu({ cluster, group, resource, onAction }: ResourceProps) {
         label="Edit properties"
         onSelect={() => goTo(resourceFormPath(cluster.name, group.name, resource.name))}
       />
-    </Menu>
+    </EllipsisMenu>
   );
 }

@@ -1,14 +1,12 @@
 /** A pair node's card: its state, groups, daemons and actions. */
 
 import { type MscsCluster, mscsNodeCondition } from "@bulkhead/api/conditions";
-import { Button } from "@bulkhead/ui/button.tsx";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { CopyValue } from "@bulkhead/ui/copy.tsx";
-import { Menu } from "@bulkhead/ui/menu.tsx";
+import { EllipsisMenu } from "@bulkhead/ui/menu.tsx";
 import { DefinitionList } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
-import { Ellipsis } from "lucide-react";
 import type { ReactNode } from "react";
 import { MaintenanceMenuItem } from "../../actions/maintenance-menu-item.tsx";
 import { ServiceButton, ServiceMenuItems } from "../../jobs/service-control.tsx";
@@ -113,16 +111,10 @@ function NodeActions({ cluster, node: { name }, onAction }: NodeProps) {
   return (
     <div className="flex gap-1">
       <ServiceButton name={name} recovery={recovery} />
-      <Menu
-        trigger={
-          <Button size="icon" aria-label={`Actions for node ${name}`}>
-            <Ellipsis aria-hidden />
-          </Button>
-        }
-      >
+      <EllipsisMenu label={`Actions for node ${name}`}>
         {recovery ? <ServiceMenuItems name={name} /> : <MaintenanceMenuItem on={name} />}
         <AdvancedNodeItems {...props} />
-      </Menu>
+      </EllipsisMenu>
     </div>
   );
 }

@@ -1,13 +1,12 @@
 /** The action menus for one host and for all hosts. Unavailable actions stay visible and show the reason. */
 import type { WlbsCluster, WlbsHost } from "@bulkhead/api/conditions";
 import { Button } from "@bulkhead/ui/button.tsx";
-import { AdvancedMenuGroup, Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
+import { AdvancedMenuGroup, EllipsisMenu, Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
 import {
   ChevronDown,
   CircleHelp,
   CirclePause,
   CirclePlay,
-  Ellipsis,
   Hourglass,
   Network,
   Pencil,
@@ -81,13 +80,7 @@ export function AdvancedHostItems(props: HostProps) {
 
 export function HostMenu({ cluster, host, onAction, onQuery }: MenuProps & { host: WlbsHost }) {
   return (
-    <Menu
-      trigger={
-        <Button variant="quiet" size="icon" aria-label={`Actions for ${host.node}`}>
-          <Ellipsis aria-hidden />
-        </Button>
-      }
-    >
+    <EllipsisMenu label={`Actions for ${host.node}`} variant="quiet">
       <ServiceMenuItems name={host.node} />
       <MenuSeparator />
       <QueryMenuItems cluster={cluster} host={host} onQuery={onQuery}>
@@ -112,7 +105,7 @@ export function HostMenu({ cluster, host, onAction, onQuery }: MenuProps & { hos
         onSelect={() => goTo(wlbsFormPath(cluster.name, "remove-host", host.node))}
       />
       <AdvancedHostItems cluster={cluster} host={host} onAction={onAction} />
-    </Menu>
+    </EllipsisMenu>
   );
 }
 

@@ -1,9 +1,8 @@
 /** The action menu for a port rule, on one host or on all hosts. */
 import { serviceId } from "@bulkhead/core/fleet";
 import { type RuleVerb, ruleVerbs } from "@bulkhead/core/wlbs";
-import { Button } from "@bulkhead/ui/button.tsx";
-import { Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
-import { CircleCheck, CircleSlash, Ellipsis, Hourglass, MessageSquareText, Pencil } from "lucide-react";
+import { EllipsisMenu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
+import { CircleCheck, CircleSlash, Hourglass, MessageSquareText, Pencil } from "lucide-react";
 import type { ReactNode } from "react";
 import { ActionItem } from "../../actions/action-item.tsx";
 import { goTo } from "../../navigation.ts";
@@ -34,17 +33,7 @@ export function RuleMenu({ scope, onAction, onQuery }: RuleMenuProps) {
   const { cluster, rule, host } = scope;
   const where = host ? `on ${host.node}` : "on all hosts";
   return (
-    <Menu
-      trigger={
-        <Button
-          variant="quiet"
-          size="icon"
-          aria-label={`Actions for ${serviceId(cluster.name, rule.name)} ${where}`}
-        >
-          <Ellipsis aria-hidden />
-        </Button>
-      }
-    >
+    <EllipsisMenu label={`Actions for ${serviceId(cluster.name, rule.name)} ${where}`} variant="quiet">
       {ruleVerbs.map((verb) => (
         <ActionItem
           needs="operate"
@@ -70,6 +59,6 @@ export function RuleMenu({ scope, onAction, onQuery }: RuleMenuProps) {
         label="Edit rule"
         onSelect={() => goTo(wlbsFormPath(cluster.name, "rule", rule.name))}
       />
-    </Menu>
+    </EllipsisMenu>
   );
 }
