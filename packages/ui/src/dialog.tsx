@@ -6,7 +6,7 @@ import { cn } from "./cn.ts";
 
 export interface DialogProps {
   open: boolean;
-  onOpenChange: (open: boolean) => void;
+  onClose: () => void;
   title: ReactNode;
   /** A short description below the title. */
   lead?: ReactNode;
@@ -17,9 +17,9 @@ export interface DialogProps {
 }
 
 /** Centered on wide screens, and a bottom sheet on narrow ones. */
-export function Dialog({ open, onOpenChange, title, lead, children, actions, width = "md" }: DialogProps) {
+export function Dialog({ open, onClose, title, lead, children, actions, width = "md" }: DialogProps) {
   return (
-    <Base.Root open={open} onOpenChange={onOpenChange}>
+    <Base.Root open={open} onOpenChange={(isOpen) => !isOpen && onClose()}>
       <Base.Portal>
         <Base.Backdrop className="fixed inset-0 z-50 bg-black/35 transition-opacity duration-150 data-[ending-style]:opacity-0 data-[starting-style]:opacity-0" />
         <Base.Popup

@@ -19,7 +19,7 @@ export function MaintenanceDialog({ fleet, on, onClose }: MaintenanceDialogProps
   return (
     <Dialog
       open={on !== null}
-      onOpenChange={(open) => !open && onClose()}
+      onClose={onClose}
       title="Silence alerts"
       lead="Starts a maintenance window, in which problems don't open incidents or send notifications. The machines stay in service."
     >

@@ -24,7 +24,7 @@ export default function AcceptLog({ onDone }: { onDone: () => void }) {
       </ActionButton>
       <Dialog
         open={isOpen}
-        onOpenChange={setOpen}
+        onClose={() => setOpen(false)}
         title="Accept the log as it is"
         lead="This closes the incident and resumes checkpoint signing. The fault, your name and your reason remain in the log."
       >

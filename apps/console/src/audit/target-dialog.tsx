@@ -29,7 +29,7 @@ export function TargetDialog({ target, ...common }: SharedProps & { target: Targ
   return (
     <Dialog
       open={target !== null}
-      onOpenChange={(open) => !open && common.onClose()}
+      onClose={common.onClose}
       title={before ? "Edit target" : "Add target"}
       lead="Events are delivered in order, at least once. If the target goes offline, it catches up when it returns."
     >

@@ -46,7 +46,7 @@ export function AuthenticatorDialog({
   });
   const isLast = backupCodes && !totpURI;
   return (
-    <Dialog open onOpenChange={onClose} title={isLast ? "Save your recovery codes" : titles[change]}>
+    <Dialog open onClose={onClose} title={isLast ? "Save your recovery codes" : titles[change]}>
       <form onSubmit={submitStep} className="grid gap-4">
         {backupCodes ? null : (
           <TextField

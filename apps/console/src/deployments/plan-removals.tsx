@@ -38,7 +38,7 @@ export function RemovalDialog({ endings, open, command, onApply, onClose }: Remo
   return (
     <Dialog
       open={open}
-      onOpenChange={(isOpen) => !isOpen && onClose()}
+      onClose={onClose}
       title={`Remove ${removalNames(endings)}?`}
       lead="Clients may be using these services now."
     >

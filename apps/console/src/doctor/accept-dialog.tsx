@@ -10,12 +10,7 @@ import { useTRPC } from "../api/trpc.ts";
 /** A null `risk` closes the dialog. */
 export function AcceptDialog({ risk, onClose }: { risk: Risk | null; onClose: () => void }) {
   return (
-    <Dialog
-      open={risk !== null}
-      onOpenChange={(open) => !open && onClose()}
-      title="Accept risk"
-      lead={risk?.message}
-    >
+    <Dialog open={risk !== null} onClose={onClose} title="Accept risk" lead={risk?.message}>
       {risk && <AcceptForm id={risk.id} onClose={onClose} />}
     </Dialog>
   );

@@ -25,7 +25,7 @@ export function DrillDialog({ isOpen, ...props }: DrillDialogProps & { isOpen: b
   return (
     <Dialog
       open={isOpen}
-      onOpenChange={(open) => !open && props.onClose()}
+      onClose={props.onClose}
       title="Run a drill"
       lead="One machine at a time is drained and returned, and each node of a pair is really reset. The drill stops at the first surprise."
       width="lg"

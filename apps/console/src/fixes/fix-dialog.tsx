@@ -65,7 +65,7 @@ function DialogOf({ action, onClose }: Props) {
   const [command] = useState(() => fleet && fixCommand(action, fleet)?.build());
   const { label } = describeAction(action);
   const dialog = (content: ReactNode, title = label) => (
-    <Dialog open onOpenChange={(isOpen) => !isOpen && onClose()} title={title} width="lg">
+    <Dialog open onClose={onClose} title={title} width="lg">
       {content}
     </Dialog>
   );

@@ -135,7 +135,7 @@ function CancelButton({ job: { id, kind, cancel, isHeld } }: { job: Job }) {
       >
         Cancel {name}
       </ActionButton>
-      <Dialog open={isOpen} onOpenChange={setOpen} title={`Cancel this ${name}?`}>
+      <Dialog open={isOpen} onClose={close} title={`Cancel this ${name}?`}>
         <ActionForm
           lines={[harmless(cancel.effect)]}
           shell={`bulkhead ${kind === "deployment" ? "deployments" : "jobs"} cancel ${id.slice(0, 8)}`}

@@ -36,7 +36,7 @@ export function EnrollDialog({
   return (
     <Dialog
       open={open}
-      onOpenChange={(next) => !next && onClose()}
+      onClose={onClose}
       title="Enroll a machine"
       lead="Enrollment gives a machine its name and identity. The node stays idle until you add it to a cluster or pair."
       width="lg"

@@ -25,7 +25,7 @@ export function ReplaceDialog({ name, nodes, onClose }: ReplaceDialogProps) {
   return (
     <Dialog
       open={node !== undefined}
-      onOpenChange={(open) => !open && onClose()}
+      onClose={onClose}
       title={`Replace the machine for ${name ?? "a node"}`}
       lead="Use this when a machine is permanently gone. The new machine takes over its name and role."
       width="lg"

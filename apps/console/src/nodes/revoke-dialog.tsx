@@ -14,7 +14,7 @@ export function RevokeDialog({ node, onClose }: { node: FleetNode | null; onClos
   return (
     <Dialog
       open={node !== null}
-      onOpenChange={(open) => !open && onClose()}
+      onClose={onClose}
       title={`Revoke ${node?.name ?? "node"}`}
       lead="Revoking a node has these effects:"
     >

@@ -22,7 +22,7 @@ export function UpdateDialog({ open, nodes, onClose }: UpdateDialogProps) {
   return (
     <Dialog
       open={open}
-      onOpenChange={(next) => !next && onClose()}
+      onClose={onClose}
       title="Update agents"
       lead="Agents are updated to this controller's version. One node goes first, then each cluster or pair updates one node at a time. If an agent is unhealthy afterward, it rolls back automatically and the update stops."
       width="lg"

@@ -35,7 +35,7 @@ export function PatchDialog({ subject, onClose }: { subject: PatchSubject | null
   return (
     <Dialog
       open={subject !== null}
-      onOpenChange={(open) => !open && onClose()}
+      onClose={onClose}
       title={isMaintenance ? `Take ${node} out of service` : `Patch ${node ?? "machines"}`}
       lead={
         isMaintenance

@@ -41,7 +41,7 @@ export function ClustersField({ value, onChange, of }: ClustersFieldProps) {
       </Button>
       <Dialog
         open={isOpen}
-        onOpenChange={setOpen}
+        onClose={() => setOpen(false)}
         title={`Clusters for ${of}`}
         lead="A restricted role cannot see other clusters and pairs, enroll nodes or manage users."
         actions={

@@ -29,7 +29,7 @@ export function ContactDialog({ contact, onClose }: ContactDialogProps) {
   return (
     <Dialog
       open={contact !== null}
-      onOpenChange={(open) => !open && onClose()}
+      onClose={onClose}
       title={before ? `Edit ${before.name}` : "Add contact point"}
       lead="Contact points are notified when an incident opens, escalates from warning to error, or is resolved."
     >

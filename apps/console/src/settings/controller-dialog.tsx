@@ -31,7 +31,7 @@ export function ControllerDialog({ open, controllers, nodes, onClose }: Controll
   return (
     <Dialog
       open={open}
-      onOpenChange={(next) => !next && onClose()}
+      onClose={onClose}
       title="New controller address"
       lead="Use this before you move the controller. Agents try the new address first and keep the current one as a fallback."
       width="lg"

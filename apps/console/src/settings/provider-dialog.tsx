@@ -47,7 +47,7 @@ export function ProviderDialog({
   return (
     <Dialog
       open
-      onOpenChange={() => onClose(null)}
+      onClose={() => onClose(null)}
       width="lg"
       title="Single sign-on"
       lead="Register a web client with your OpenID Connect provider, using this redirect URI."

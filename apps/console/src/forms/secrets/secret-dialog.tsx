@@ -79,7 +79,7 @@ export function SecretDialog(props: SecretDialogProps) {
   return (
     <Dialog
       open
-      onOpenChange={onClose}
+      onClose={onClose}
       title={props.title}
       lead="The controller stores the value and never shows it again. The fleet file has only the name."
     >

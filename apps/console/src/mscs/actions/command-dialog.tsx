@@ -30,12 +30,7 @@ interface CommandDialogProps {
 
 export function CommandDialog({ cluster, action, onClose }: CommandDialogProps) {
   return (
-    <Dialog
-      open={action !== null}
-      onOpenChange={(open) => !open && onClose()}
-      title={action?.title ?? ""}
-      lead={action?.lead ?? ""}
-    >
+    <Dialog open={action !== null} onClose={onClose} title={action?.title ?? ""} lead={action?.lead ?? ""}>
       {action ? <CommandForm key={action.title} cluster={cluster} action={action} onClose={onClose} /> : null}
     </Dialog>
   );

@@ -26,12 +26,7 @@ export function ActionDialog({
   onClose: () => void;
 }) {
   return (
-    <Dialog
-      open={action !== null}
-      onOpenChange={(open) => !open && onClose()}
-      title={action?.title ?? ""}
-      lead={action?.lead ?? ""}
-    >
+    <Dialog open={action !== null} onClose={onClose} title={action?.title ?? ""} lead={action?.lead ?? ""}>
       {action ? <ActionBody key={action.title} action={action} cluster={cluster} onClose={onClose} /> : null}
     </Dialog>
   );

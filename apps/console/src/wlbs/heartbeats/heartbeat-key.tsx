@@ -75,11 +75,7 @@ function RotateDialog({
     trpc.clusters.rotateKey.mutationOptions({ onSuccess: onClose, onSettled: useRefreshJobs() }),
   );
   return (
-    <Dialog
-      open={open}
-      onOpenChange={(isOpen) => !isOpen && onClose()}
-      title={`Rotate the heartbeat key for ${cluster.name}`}
-    >
+    <Dialog open={open} onClose={onClose} title={`Rotate the heartbeat key for ${cluster.name}`}>
       <ActionForm
         lines={rotationEffects}
         shell={rotateKeyLine(cluster.name)}

@@ -24,7 +24,7 @@ export function SwitchDialog(props: Props) {
   const title =
     to === "cluster" ? `Switch from keepalived to ${cluster}` : `Switch ${cluster} back to keepalived`;
   return (
-    <Dialog open onOpenChange={(isOpen) => !isOpen && onClose()} title={title}>
+    <Dialog open onClose={onClose} title={title}>
       <SwitchForm {...props} />
     </Dialog>
   );

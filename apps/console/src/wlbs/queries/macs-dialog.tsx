@@ -14,7 +14,7 @@ export function MacsDialog({ address, onClose }: { address: string; onClose: () 
   return (
     <Dialog
       open
-      onOpenChange={(open) => !open && onClose()}
+      onClose={onClose}
       title="Cluster MACs of an address (ip2mac)"
       lead="The cluster MAC for this primary virtual IP, in each delivery mode."
     >

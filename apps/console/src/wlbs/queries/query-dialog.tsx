@@ -19,7 +19,7 @@ export function QueryDialog({ query, onClose }: { query: Query | null; onClose: 
   return (
     <Dialog
       open={query !== null}
-      onOpenChange={(open) => !open && onClose()}
+      onClose={onClose}
       title={query?.title ?? ""}
       lead={query?.lead ?? ""}
       width="lg"
