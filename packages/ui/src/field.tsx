@@ -99,3 +99,16 @@ export function SelectField({
     </div>
   );
 }
+
+/** A full-width select below its label, as in a form. `SelectField` is the inline one. */
+export function ChoiceField({
+  label,
+  help,
+  ...select
+}: Omit<ComponentProps<"select">, "id" | "className"> & Pick<FieldProps, "label" | "help">) {
+  return (
+    <Field label={label} help={help}>
+      {(inputProps) => <select {...inputProps} className={inputStyles} {...select} />}
+    </Field>
+  );
+}

@@ -7,7 +7,7 @@ import {
   scriptNamePattern,
 } from "@bulkhead/core/patching/request";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
-import { Field, inputStyles, TextField } from "@bulkhead/ui/field.tsx";
+import { ChoiceField, TextField } from "@bulkhead/ui/field.tsx";
 import { Targets } from "../jobs/targets.tsx";
 
 /** The form's fields as typed. Times are local, and timeouts are in minutes. */
@@ -162,21 +162,16 @@ function Choice<T extends string>(props: {
   onChange: (value: T) => void;
 }) {
   return (
-    <Field label={props.label}>
-      {(input) => (
-        <select
-          {...input}
-          className={inputStyles}
-          value={props.value}
-          onChange={({ target }) => props.onChange(target.value as T)}
-        >
-          {Object.entries<string>(props.labels).map(([value, label]) => (
-            <option key={value} value={value}>
-              {label}
-            </option>
-          ))}
-        </select>
-      )}
-    </Field>
+    <ChoiceField
+      label={props.label}
+      value={props.value}
+      onChange={({ target }) => props.onChange(target.value as T)}
+    >
+      {Object.entries<string>(props.labels).map(([value, label]) => (
+        <option key={value} value={value}>
+          {label}
+        </option>
+      ))}
+    </ChoiceField>
   );
 }

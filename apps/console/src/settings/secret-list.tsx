@@ -5,7 +5,7 @@ import { formatList } from "@bulkhead/core/fleet";
 import { tryReadFleetData } from "@bulkhead/spec/document";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
-import { Field, inputStyles } from "@bulkhead/ui/field.tsx";
+import { ChoiceField } from "@bulkhead/ui/field.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { LoadingSkeleton } from "@bulkhead/ui/page.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
@@ -146,25 +146,18 @@ function NewSecret({ clusters, onClose }: { clusters: readonly string[]; onClose
   const [scope, setScope] = useState(scopes[0] ?? "");
   return (
     <SecretDialog title="Add secret" cluster={scope || null} onClose={onClose}>
-      <Field
+      <ChoiceField
         label="Available to"
         help="A cluster's admins can read its secrets on the nodes. Its own secret overrides a fleet-wide one of the same name."
+        value={scope}
+        onChange={({ target }) => setScope(target.value)}
       >
-        {(input) => (
-          <select
-            {...input}
-            className={inputStyles}
-            value={scope}
-            onChange={({ target }) => setScope(target.value)}
-          >
-            {scopes.map((each) => (
-              <option key={each} value={each}>
-                {each || "Whole fleet"}
-              </option>
-            ))}
-          </select>
-        )}
-      </Field>
+        {scopes.map((each) => (
+          <option key={each} value={each}>
+            {each || "Whole fleet"}
+          </option>
+        ))}
+      </ChoiceField>
     </SecretDialog>
   );
 }

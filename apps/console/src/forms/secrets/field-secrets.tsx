@@ -4,7 +4,7 @@ import { entriesAt } from "@bulkhead/core/draft/plain-data";
 import { isSameName } from "@bulkhead/core/fleet";
 import { referencesIn, secretsUsedBy } from "@bulkhead/core/secrets";
 import { Button } from "@bulkhead/ui/button.tsx";
-import { Field, inputStyles, TextField } from "@bulkhead/ui/field.tsx";
+import { ChoiceField, TextField } from "@bulkhead/ui/field.tsx";
 import { StateIcon } from "@bulkhead/ui/state.tsx";
 import { KeyRound } from "lucide-react";
 import { createContext, type ReactNode, use, useState } from "react";
@@ -154,21 +154,12 @@ function UseSecretDialog({ name, slot, onClose, ...target }: SecretTarget & { on
         />
       ) : null}
       {available.size === 0 ? null : (
-        <Field label="Secret">
-          {(input) => (
-            <select
-              {...input}
-              className={inputStyles}
-              value={choice}
-              onChange={(event) => setChoice(event.target.value)}
-            >
-              <option value="">A new secret for {cluster}</option>
-              {[...available.keys()].map((each) => (
-                <option key={each}>{each}</option>
-              ))}
-            </select>
-          )}
-        </Field>
+        <ChoiceField label="Secret" value={choice} onChange={(event) => setChoice(event.target.value)}>
+          <option value="">A new secret for {cluster}</option>
+          {[...available.keys()].map((each) => (
+            <option key={each}>{each}</option>
+          ))}
+        </ChoiceField>
       )}
     </SecretDialog>
   );

@@ -3,7 +3,7 @@ import { errorText } from "@bulkhead/core/fleet";
 import type { ConfigFile } from "@bulkhead/core/keepalived";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { cn } from "@bulkhead/ui/cn.ts";
-import { Field, inputStyles } from "@bulkhead/ui/field.tsx";
+import { ChoiceField, Field, inputStyles } from "@bulkhead/ui/field.tsx";
 import { useRef, useState } from "react";
 import type { SelectOption } from "../../forms/fields.tsx";
 import { type HostInput, readUploads } from "./host-files.ts";
@@ -30,23 +30,18 @@ export function HostCard({ number, host, machines, onChange, onRemove }: HostCar
   return (
     <fieldset className="grid min-w-0 content-start gap-3 rounded-md border bg-surface p-3">
       <legend className="px-1 font-medium">Host #{number}</legend>
-      <Field label="Machine">
-        {(inputProps) => (
-          <select
-            {...inputProps}
-            className={inputStyles}
-            value={host.machine}
-            onChange={({ target }) => onChange({ machine: target.value })}
-          >
-            <option value="">Find it automatically</option>
-            {machines.map(({ value, text, isDisabled }) => (
-              <option key={value} value={value} disabled={isDisabled}>
-                {text}
-              </option>
-            ))}
-          </select>
-        )}
-      </Field>
+      <ChoiceField
+        label="Machine"
+        value={host.machine}
+        onChange={({ target }) => onChange({ machine: target.value })}
+      >
+        <option value="">Find it automatically</option>
+        {machines.map(({ value, text, isDisabled }) => (
+          <option key={value} value={value} disabled={isDisabled}>
+            {text}
+          </option>
+        ))}
+      </ChoiceField>
       <Field
         label="Configuration"
         help="Paste /etc/keepalived/keepalived.conf, or open it. Without the file, just choose the machine."
