@@ -43,16 +43,10 @@ export function DeploymentPage({ id }: { id: string }) {
   // Deployments that finished before version 0.3 have no job.
   const job = useJob(deployment?.nodes.length ? deployment.id : null);
   const breadcrumb = <Link href="/changes">Changes</Link>;
-  if (first.error)
+  if (first.error || !deployment)
     return (
       <Page title="Deployment" breadcrumb={breadcrumb}>
-        <ErrorNotice error={first.error} />
-      </Page>
-    );
-  if (!deployment)
-    return (
-      <Page title="Deployment" breadcrumb={breadcrumb}>
-        <LoadingSkeleton />
+        {first.error ? <ErrorNotice error={first.error} /> : <LoadingSkeleton />}
       </Page>
     );
   const condition = deploymentCondition(deployment);

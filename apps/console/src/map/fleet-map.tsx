@@ -10,7 +10,7 @@ import { clusterFormPath, nodePath, pairFormPath } from "../paths.ts";
 import { toBreaches } from "../states/breaches.ts";
 import { placeRisk } from "../states/service-states.ts";
 import { TextLink } from "../text-link.tsx";
-import { openConnections, packetsPerS } from "../wlbs/hosts/totals.ts";
+import { openConnections, packetsPerS, sumKnown } from "../wlbs/hosts/totals.ts";
 import { BreachLines } from "./breach-lines.tsx";
 import { FoldedClusters, type MapCluster } from "./folded-clusters.tsx";
 import { PairCapsule } from "./pair-capsule.tsx";
@@ -134,12 +134,8 @@ function EmptyTier({ of, form }: { of: string; form: string }) {
 /** Shows the client traffic that is currently reaching the fleet. */
 function Clients({ fleet }: { fleet: FleetSnapshot }) {
   if (fleet.wlbs.length === 0) return null;
-  const sum = (values: (number | null)[]) => {
-    const known = values.filter((value) => value !== null);
-    return known.length === 0 ? null : known.reduce((a, b) => a + b, 0);
-  };
-  const packets = sum(fleet.wlbs.map(packetsPerS));
-  const open = sum(fleet.wlbs.map(openConnections));
+  const packets = sumKnown(fleet.wlbs.map(packetsPerS));
+  const open = sumKnown(fleet.wlbs.map(openConnections));
   const vips = fleet.wlbs.reduce((total, cluster) => total + cluster.vips.length, 0);
   return (
     <div className="flex flex-col items-center">

@@ -3,10 +3,10 @@
 import type { WhatIfQuestion } from "@bulkhead/api";
 import { shellWord } from "@bulkhead/core/fleet";
 import { type PairCommand, pairCommandSpec } from "@bulkhead/core/mscs";
-import type { SwitchRequest, WlbsActionVerb } from "@bulkhead/core/wlbs";
+import type { SwitchRequest, WlbsVerb } from "@bulkhead/core/wlbs";
 
 export interface WlbsCommandInput {
-  verb: WlbsActionVerb;
+  verb: WlbsVerb;
   cluster: string;
   /** Null or omitted selects all hosts in the cluster. */
   host?: string | null | undefined;
@@ -14,25 +14,10 @@ export interface WlbsCommandInput {
   deadlineS?: number | null | undefined;
 }
 
-const hostSelector = ({ cluster, host }: Pick<WlbsCommandInput, "cluster" | "host">) =>
-  host ? `${cluster}:${host}` : cluster;
-
 export function wlbsCommandLine({ verb, cluster, host, target, deadlineS }: WlbsCommandInput): string {
-  const args = ["bulkhead wlbs", verb, hostSelector({ cluster, host })];
+  const args = ["bulkhead wlbs", verb, host ? `${cluster}:${host}` : cluster];
   if (target) args.push(shellWord(target));
   if (deadlineS) args.push(`--deadline ${deadlineS}s`);
-  return args.join(" ");
-}
-
-/** Builds the command for a read-only host query. */
-export function wlbsQueryLine(ask: {
-  verb: string;
-  cluster: string;
-  host: string | null;
-  target: string | null;
-}): string {
-  const args = ["bulkhead wlbs", ask.verb, hostSelector(ask)];
-  if (ask.target) args.push(shellWord(ask.target));
   return args.join(" ");
 }
 

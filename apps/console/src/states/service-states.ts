@@ -10,7 +10,7 @@ import {
 } from "@bulkhead/api/conditions";
 import { survivalOf } from "@bulkhead/core/doctor/survival";
 import { plural } from "@bulkhead/core/format";
-import { byRootCause, isAlert, worstFirst } from "@bulkhead/core/problems";
+import { byRootCause, isAlert, problemsOf, worstFirst } from "@bulkhead/core/problems";
 import { coverageText, type Service } from "@bulkhead/core/services";
 import { problemRole } from "../alerts/problem-display.ts";
 import { useFleet } from "../live/live-provider.tsx";
@@ -32,9 +32,7 @@ export function placeRisk(
   const gaps = "protection" in place ? notProtected(place) : [];
   if (gaps.length > 0) return { role: "bad", word: "Not protected", why: gaps.join(" ") };
   const tier = "protection" in place ? "mscs" : "wlbs";
-  const alerts = worstFirst(
-    problems.filter((one) => one.place.kind === tier && one.place.name === place.name && isAlert(one)),
-  );
+  const alerts = worstFirst(problemsOf(problems, tier, place.name).filter(isAlert));
   const [worst] = alerts;
   if (worst)
     return {

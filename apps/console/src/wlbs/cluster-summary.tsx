@@ -33,26 +33,18 @@ export function ClusterSummary({ cluster }: { cluster: WlbsCluster }) {
 }
 
 function Vips({ cluster }: { cluster: WlbsCluster }) {
-  const text = ({ address, prefixLength }: WlbsCluster["vips"][number]) => `${address}/${prefixLength}`;
-  const rest = cluster.vips.slice(maxVisibleVips);
+  const items = cluster.vips.map(({ address, prefixLength }) => (
+    <li key={address}>
+      <CopyValue value={address} shown={`${address}/${prefixLength}`} />
+    </li>
+  ));
+  const rest = items.slice(maxVisibleVips);
   return (
     <div>
-      <ul className="flex flex-wrap gap-x-3">
-        {cluster.vips.slice(0, maxVisibleVips).map((vip) => (
-          <li key={vip.address}>
-            <CopyValue value={vip.address} shown={text(vip)} />
-          </li>
-        ))}
-      </ul>
+      <ul className="flex flex-wrap gap-x-3">{items.slice(0, maxVisibleVips)}</ul>
       {rest.length > 0 ? (
         <Disclosure summary={`${rest.length} more`}>
-          <ul className="flex max-w-[60ch] flex-wrap gap-x-3">
-            {rest.map((vip) => (
-              <li key={vip.address}>
-                <CopyValue value={vip.address} shown={text(vip)} />
-              </li>
-            ))}
-          </ul>
+          <ul className="flex max-w-[60ch] flex-wrap gap-x-3">{rest}</ul>
         </Disclosure>
       ) : null}
     </div>

@@ -3,7 +3,7 @@ import { onlyFields } from "@bulkhead/core/fleet";
 import { type ResourceTypeName, resourceFields, resourceType, restartFields } from "@bulkhead/core/mscs";
 import { useFormContext } from "react-hook-form";
 import { FieldRow, FormSection } from "../../forms/fields.tsx";
-import { SettingField } from "../../forms/setting-field.tsx";
+import { SettingField, SettingFields } from "../../forms/setting-field.tsx";
 import { timingFields } from "./resource-values.ts";
 
 export function ResourcePolicySection({ type }: { type: ResourceTypeName }) {
@@ -16,14 +16,10 @@ export function ResourcePolicySection({ type }: { type: ResourceTypeName }) {
         <SettingField field={action} part="failure.restart" />
         {watch("failure.restart.action") === "none" ? null : (
           <FieldRow>
-            {limits.map((field) => (
-              <SettingField key={field.name} field={field} part="failure.restart" />
-            ))}
+            <SettingFields fields={limits} part="failure.restart" />
           </FieldRow>
         )}
-        {onlyFields(resourceFields, "retryAfterS").map((field) => (
-          <SettingField key={field.name} field={field} part="failure" />
-        ))}
+        <SettingFields fields={onlyFields(resourceFields, "retryAfterS")} part="failure" />
       </FormSection>
       <FormSection title="Timeouts and checks">
         <FieldRow>

@@ -8,15 +8,9 @@ import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { TwoLines } from "@bulkhead/ui/two-lines.tsx";
+import { timeOfDayText } from "../../charts/time-text.ts";
 import { durationWidth } from "../../wlbs/history/history-model.ts";
 import { causeLabels, isUnplanned, outageText, outcomeLabels, sourceAndTarget } from "./history-model.ts";
-
-const clock = new Intl.DateTimeFormat("en", {
-  hour: "2-digit",
-  minute: "2-digit",
-  second: "2-digit",
-  hour12: false,
-});
 
 function columnsFor(pair: string, onChoose: (id: string) => void): Column<FailoverView>[] {
   return [
@@ -26,7 +20,7 @@ function columnsFor(pair: string, onChoose: (id: string) => void): Column<Failov
       cell: ({ startedAt }) => (
         <TwoLines
           first={<TimeAgo at={startedAt} />}
-          second={clock.format(startedAt)}
+          second={timeOfDayText(startedAt)}
           title={instant(startedAt)}
         />
       ),

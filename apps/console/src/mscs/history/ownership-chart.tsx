@@ -4,6 +4,7 @@ import type { MscsCluster } from "@bulkhead/api/conditions";
 import { compareNames, serviceId } from "@bulkhead/core/fleet";
 import { instant } from "@bulkhead/core/format";
 import { cn } from "@bulkhead/ui/cn.ts";
+import { dateTimeText } from "../../charts/time-text.ts";
 import { causeLabels, isUnplanned, outageText, type Span } from "./history-model.ts";
 
 interface OwnershipChartProps {
@@ -110,21 +111,13 @@ function Bar({ span, id, top, left, width, isChosen, onChoose }: BarProps) {
   );
 }
 
-const day = new Intl.DateTimeFormat("en-GB", {
-  month: "short",
-  day: "numeric",
-  hour: "2-digit",
-  minute: "2-digit",
-  hour12: false,
-});
-
 function Axis({ from, to }: { from: number; to: number }) {
   const ticks = [0, 1 / 3, 2 / 3, 1];
   return (
     <div className="flex justify-between text-[11px] text-muted">
       {ticks.map((tick, i) => (
         <span key={tick} className={cn((i === 1 || i === 2) && "max-sm:hidden")}>
-          {tick === 1 ? "now" : day.format(from + (to - from) * tick)}
+          {tick === 1 ? "now" : dateTimeText(from + (to - from) * tick)}
         </span>
       ))}
     </div>

@@ -1,6 +1,6 @@
 /** Sorts and formats what-if predictions. */
 
-import { compareNames } from "@bulkhead/core/fleet";
+import { compareNames, groupBy } from "@bulkhead/core/fleet";
 import { duration, plural } from "@bulkhead/core/format";
 import type { GroupOutcome, PredictedStep, Prediction } from "@bulkhead/core/mscs";
 import type { StateRole } from "@bulkhead/ui/state.tsx";
@@ -37,12 +37,9 @@ export function worstFirst(groups: readonly GroupOutcome[]): GroupOutcome[] {
 /** Summarizes all groups in one sentence, such as "1 group stops, 1 moves, 2 stay." */
 export function predictionSummary({ groups, hasQuorum }: Prediction): string {
   if (groups.length === 0) return "The pair has no groups.";
-  const counted = worstFirst(groups).reduce<Map<string, number>>(
-    (sums, { verdict }) => sums.set(verdict, (sums.get(verdict) ?? 0) + 1),
-    new Map(),
-  );
-  const parts = [...counted].map(([verdict, n], i) => {
-    const word = verdictLabels[verdict as GroupOutcome["verdict"]].word.toLowerCase();
+  const byVerdict = groupBy(worstFirst(groups), ({ verdict }) => verdict);
+  const parts = [...byVerdict].map(([verdict, { length: n }], i) => {
+    const word = verdictLabels[verdict].word.toLowerCase();
     return `${i === 0 ? plural(n, "group") : n} ${n === 1 ? word : pluralVerb(word)}`;
   });
   return `${hasQuorum ? "" : "No quorum: "}${parts.join(", ")}.`;

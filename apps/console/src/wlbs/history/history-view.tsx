@@ -6,19 +6,13 @@ import { State } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { TwoLines } from "@bulkhead/ui/two-lines.tsx";
 import { formatList } from "../../actions/effect.ts";
+import { timeOfDayText } from "../../charts/time-text.ts";
 import { HostSwatch } from "../buckets/share-bar.tsx";
 import { hostNameLookup } from "../cluster-model.ts";
 import type { ViewProps } from "../view-props.ts";
 import { causeLabels, durationWidth, type HistoryRow, historyRows, isUnplanned } from "./history-model.ts";
 
 type NameOf = (hostId: number) => string;
-
-const clock = new Intl.DateTimeFormat("en", {
-  hour: "2-digit",
-  minute: "2-digit",
-  second: "2-digit",
-  hour12: false,
-});
 
 function columnsFor(nameOf: NameOf): Column<HistoryRow>[] {
   return [
@@ -28,7 +22,7 @@ function columnsFor(nameOf: NameOf): Column<HistoryRow>[] {
       cell: ({ record }) => (
         <TwoLines
           first={<TimeAgo at={record.startedAt} />}
-          second={clock.format(record.startedAt)}
+          second={timeOfDayText(record.startedAt)}
           title={instant(record.startedAt)}
         />
       ),

@@ -1,6 +1,6 @@
 /** A query must go to the hosts that its title names, and match the equivalent CLI command. */
 import { expect, test } from "vitest";
-import { wlbsQueryLine } from "../../states/cli.ts";
+import { wlbsCommandLine } from "../../states/cli.ts";
 import { sampleCluster, sampleHost, sampleRule } from "../testing/sample-cluster.ts";
 import { hostsQuery, macsQuery, queryBlockedBy, queryLabel, ruleQuery } from "./queries.ts";
 
@@ -18,11 +18,13 @@ test("a query targets one host or all of them, as its title says", () => {
 });
 
 test("the equivalent command uses valid CLI syntax", () => {
-  expect(wlbsQueryLine(hostsQuery("params", cluster, host).order)).toBe("bulkhead wlbs params web:web-2");
-  expect(wlbsQueryLine(hostsQuery("queryport", cluster, null).order)).toBe("bulkhead wlbs queryport web all");
+  expect(wlbsCommandLine(hostsQuery("params", cluster, host).order)).toBe("bulkhead wlbs params web:web-2");
+  expect(wlbsCommandLine(hostsQuery("queryport", cluster, null).order)).toBe(
+    "bulkhead wlbs queryport web all",
+  );
   const rule = sampleRule({ name: "https", startPort: 443, endPort: 443, vip: "10.77.0.100" });
   const query = ruleQuery(cluster, rule, host);
-  expect(wlbsQueryLine(query.order)).toBe("bulkhead wlbs queryport web:web-2 10.77.0.100:443");
+  expect(wlbsCommandLine(query.order)).toBe("bulkhead wlbs queryport web:web-2 10.77.0.100:443");
   expect(query.title).toBe("web/https on web-2");
   expect(query.lead).toContain("tcp 443");
 });

@@ -9,7 +9,7 @@ import { useQuery } from "@tanstack/react-query";
 import { EquivalentCommand } from "../../actions/equivalent-command.tsx";
 import { ErrorNotice } from "../../api/error-notice.tsx";
 import { type Outputs, useTRPC } from "../../api/trpc.ts";
-import { wlbsQueryLine } from "../../states/cli.ts";
+import { wlbsCommandLine } from "../../states/cli.ts";
 import { MacsDialog } from "./macs-dialog.tsx";
 import type { HostsQuery, Query } from "./queries.ts";
 
@@ -47,7 +47,7 @@ function Body({ query, onClose }: { query: HostsQuery; onClose: () => void }) {
       {result.data?.map((answer) => (
         <HostOutput key={answer.node} answer={answer} isAlone={query.order.host !== null} />
       ))}
-      <EquivalentCommand line={wlbsQueryLine(query.order)} />
+      <EquivalentCommand line={wlbsCommandLine(query.order)} />
       <div className="flex flex-wrap items-center justify-end gap-2">
         {result.data ? (
           <p className="mr-auto text-dense text-muted">

@@ -14,6 +14,7 @@ import { DistributionBar } from "../buckets/distribution-bar.tsx";
 import { hostNameLookup } from "../cluster-model.ts";
 import { conditionLines } from "../hosts/condition-lines.ts";
 import { ConditionList } from "../hosts/condition-list.tsx";
+import { sumKnown } from "../hosts/totals.ts";
 import type { ViewProps } from "../view-props.ts";
 import { protocolText } from "./rule-ports.ts";
 import { type RuleOnHost, ruleOnHosts } from "./rule-shares.ts";
@@ -24,12 +25,6 @@ interface Row {
   rule: WlbsRule;
   condition: Condition;
   hosts: RuleOnHost[];
-}
-
-/** Returns null if no host is reporting. */
-function totalOpen({ hosts }: Row): number | null {
-  const known = hosts.flatMap(({ view }) => (view ? [view.openConnections] : []));
-  return known.length === 0 ? null : known.reduce((sum, open) => sum + open, 0);
 }
 
 const withNodeNames = (hosts: readonly RuleOnHost[]) =>
@@ -101,7 +96,11 @@ const columns: Column<Row>[] = [
         <DistributionBar shares={hosts.map(({ share }) => share)} />
       ),
   },
-  { header: "Open", value: totalOpen, align: "right" },
+  {
+    header: "Open",
+    value: ({ hosts }) => sumKnown(hosts.map(({ view }) => view?.openConnections)),
+    align: "right",
+  },
 ];
 
 /** @param current The rule whose details are shown below the table. */
