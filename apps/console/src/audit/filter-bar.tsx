@@ -8,7 +8,7 @@ import { useNow } from "@bulkhead/ui/time-ago.tsx";
 import { keepPreviousData, useQuery } from "@tanstack/react-query";
 import { type ReactNode, useId } from "react";
 import { useTRPC } from "../api/trpc.ts";
-import { outcomeCondition } from "../states/other-states.ts";
+import { outcomeLabels } from "../states/other-states.ts";
 import { recentDays } from "./days.ts";
 import type { AuditFilters, FilterName } from "./use-audit-filters.ts";
 
@@ -51,7 +51,7 @@ export function FilterBar({ filters }: { filters: AuditFilters }) {
           const isOn = filterValues.outcome === outcome;
           return (
             <Chip key={outcome} isOn={isOn} onClick={() => setFilters({ outcome: isOn ? "" : outcome })}>
-              {outcomeCondition(outcome).word}
+              {outcomeLabels[outcome].word}
             </Chip>
           );
         })}

@@ -14,7 +14,7 @@ import { ErrorNotice } from "../api/error-notice.tsx";
 import { RefusalCard } from "../api/refusal-card.tsx";
 import { type Outputs, useTRPC } from "../api/trpc.ts";
 import { JobProgress } from "../jobs/job-progress.tsx";
-import { useJob } from "../jobs/use-job.ts";
+import { useJobQuery } from "../jobs/use-job.ts";
 import { Link } from "../link.tsx";
 import { NodeLink } from "../node-link.tsx";
 import { auditPath, deploymentPath } from "../paths.ts";
@@ -41,7 +41,7 @@ export function DeploymentPage({ id }: { id: string }) {
     trpc.plans.get.queryOptions(deployment ? { id: deployment.planId, brief: true } : skipToken),
   );
   // Deployments that finished before version 0.3 have no job.
-  const job = useJob(deployment?.nodes.length ? deployment.id : null);
+  const { data: job } = useJobQuery(deployment?.nodes.length ? deployment.id : null);
   const breadcrumb = <Link href="/changes">Changes</Link>;
   if (first.error || !deployment)
     return (

@@ -89,13 +89,7 @@ function OverrideButton({ onOverride }: { onOverride: () => void }) {
   );
 }
 
-function ParseErrors({
-  plan,
-  onGoTo,
-}: {
-  plan: Plan;
-  onGoTo: (at: { line: number; column: number }) => void;
-}) {
+function ParseErrors({ plan, onGoTo }: Pick<PlanResultProps, "plan" | "onGoTo">) {
   return (
     <div className="grid gap-2">
       <Notice role="bad" title={`The fleet file has ${plural(plan.problems.length, "error")}`} />

@@ -12,11 +12,6 @@ export function useRefreshJobs(): () => void {
   return () => void client.invalidateQueries(trpc.jobs.pathFilter());
 }
 
-/** Undefined while loading, and if there is no such job. */
-export function useJob(id: string | null): Job | undefined {
-  return useJobQuery(id).data;
-}
-
 export function useJobQuery(id: string | null): { data: Job | undefined; error: unknown } {
   const options = useTRPC().jobs.get.queryOptions(id === null ? skipToken : { id });
   return useQuery({

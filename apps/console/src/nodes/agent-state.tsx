@@ -1,8 +1,7 @@
 /** Shows the update status of an agent whose version differs from the controller's. */
-import { State, type StateRole } from "@bulkhead/ui/state.tsx";
-import type { FleetNode } from "../states/other-states.ts";
 
-export type AgentUpdateStatus = NonNullable<FleetNode["agent"]>;
+import type { AgentUpdateStatus } from "@bulkhead/api";
+import { State, type StateRole } from "@bulkhead/ui/state.tsx";
 
 const stateLabels: Record<AgentUpdateStatus["state"], { role: StateRole; word: string }> = {
   outdated: { role: "warn", word: "Outdated" },

@@ -35,13 +35,7 @@ export function ReplaceDialog({ name, nodes, onClose }: ReplaceDialogProps) {
   );
 }
 
-interface BodyProps {
-  node: FleetNode;
-  nodes: readonly FleetNode[];
-  onClose: () => void;
-}
-
-function ReplaceBody({ node, nodes, onClose }: BodyProps) {
+function ReplaceBody({ node, nodes, onClose }: Omit<ReplaceDialogProps, "name"> & { node: FleetNode }) {
   const trpc = useTRPC();
   const [typed, setTyped] = useState("");
   // Captured once, because the old machine may go offline and the new one connect while the dialog is open.

@@ -17,18 +17,13 @@ type Contact = Outputs["alerts"]["contacts"][number];
 
 const refreshMs = 5_000;
 
-function useContacts() {
+export function Contacts() {
   const trpc = useTRPC();
   const queries = useQueryClient();
   const refresh = () => void queries.invalidateQueries({ queryKey: trpc.alerts.contacts.queryKey() });
   const list = useQuery(trpc.alerts.contacts.queryOptions(undefined, { refetchInterval: refreshMs }));
   const test = useMutation(trpc.alerts.testContact.mutationOptions({ onSuccess: refresh }));
   const remove = useMutation(trpc.alerts.removeContact.mutationOptions({ onSuccess: refresh }));
-  return { list, test, remove, again: refresh };
-}
-
-export function Contacts() {
-  const { list, test, remove, again: refresh } = useContacts();
   /** The contact point being edited, "new" when adding one, or null. */
   const [open, setOpen] = useState<Contact | "new" | null>(null);
   const columns: Column<Contact>[] = [

@@ -17,7 +17,7 @@ import { RoleField } from "./role-field.tsx";
 
 type Token = Outputs["tokens"]["list"][number];
 
-function useTokens() {
+export function Tokens() {
   const trpc = useTRPC();
   const queries = useQueryClient();
   // Revoking a token also revokes the links that were issued with it.
@@ -25,11 +25,6 @@ function useTokens() {
   const list = useQuery(trpc.tokens.list.queryOptions());
   const create = useMutation(trpc.tokens.create.mutationOptions({ onSuccess: refresh }));
   const revoke = useMutation(trpc.tokens.revoke.mutationOptions({ onSuccess: refresh }));
-  return { list, create, revoke };
-}
-
-export function Tokens() {
-  const { list, create, revoke } = useTokens();
   const columns: Column<Token>[] = [
     {
       header: "Name",

@@ -22,7 +22,7 @@ function signInMethodsText({ isBlocked, isSuspended, signsInBy }: User): string 
   return isSuspended ? "suspended: no groups claim" : signsInBy.join(", ").replace("authenticator ", "");
 }
 
-function useUsers() {
+export function Users() {
   const trpc = useTRPC();
   const queries = useQueryClient();
   // Refresh everything: removing a user revokes their tokens, and the current user's role may have changed.
@@ -34,11 +34,6 @@ function useUsers() {
   const end = useMutation(trpc.people.end.mutationOptions({ onSuccess }));
   const resetFactors = useMutation(trpc.people.resetFactors.mutationOptions({ onSuccess }));
   const unblock = useMutation(trpc.people.unblock.mutationOptions({ onSuccess }));
-  return { list, invite, reset, resetFactors, unblock, setRole, end };
-}
-
-export function Users() {
-  const { list, invite, reset, resetFactors, unblock, setRole, end } = useUsers();
   const columns: Column<User>[] = [
     {
       header: "Name",

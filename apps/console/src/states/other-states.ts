@@ -46,15 +46,11 @@ export function rolloutCondition(node: DeploymentView["nodes"][number]): Conditi
   return { ...rolloutLabels[node.state], why: node.refusal?.message ?? null };
 }
 
-const outcomeLabels: Record<AuditOutcome, Condition> = {
+export const outcomeLabels: Record<AuditOutcome, Condition> = {
   done: { role: "ok", word: "Done", why: null },
   refused: { role: "warn", word: "Refused", why: null },
   failed: { role: "bad", word: "Failed", why: null },
 };
-
-export function outcomeCondition(outcome: AuditOutcome): Condition {
-  return outcomeLabels[outcome];
-}
 
 /**
  * What an audit record means for the reader. Events that the fleet reports have the outcome `done` even if they are bad news, so they

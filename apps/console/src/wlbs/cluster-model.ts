@@ -5,6 +5,8 @@ import { duration } from "@bulkhead/core/format";
 import type { Share } from "./buckets/bucket-model.ts";
 import { ruleShares } from "./rules/rule-shares.ts";
 
+export type NameOf = (hostId: number) => string;
+
 /** Returns the multiple-host rules, or the single-host rules if the cluster has no others. */
 function sharedRules({ rules }: Pick<WlbsCluster, "rules">): WlbsRule[] {
   const multiple = rules.filter(({ mode }) => mode === "multiple");
@@ -41,7 +43,7 @@ export function singleRulesOn({ rules }: Pick<WlbsCluster, "rules">, hostId: num
 }
 
 /** Returns a lookup from host ID to name, which falls back to the ID for hosts not in the fleet file. */
-export function hostNameLookup(cluster: WlbsCluster): (hostId: number) => string {
+export function hostNameLookup(cluster: WlbsCluster): NameOf {
   const names = new Map(cluster.hosts.map(({ hostId, node }) => [hostId, node]));
   return (hostId) => names.get(hostId) ?? (hostId === 0 ? "no host" : `host ${hostId}`);
 }

@@ -2,10 +2,8 @@
 import type { ForeignPairRow } from "@bulkhead/api";
 import type { MscsCluster } from "@bulkhead/api/conditions";
 
-export type ForeignRow = ForeignPairRow;
-
 /** An unmanaged pair has no policy to compare against, so it reports no drift or protection problems. */
-export function asCluster({ cluster, pair, at, nodes }: ForeignRow): MscsCluster {
+export function asCluster({ cluster, pair, at, nodes }: ForeignPairRow): MscsCluster {
   return {
     name: cluster,
     engine: "adopted",

@@ -1,5 +1,6 @@
 /** Lists pairs that agents detected but Bulkhead did not set up. They are read-only until adopted. */
 
+import type { ForeignPairRow } from "@bulkhead/api";
 import { mscsNodeCondition } from "@bulkhead/api/conditions";
 import { placeOf } from "@bulkhead/core/mscs";
 import { deployFleetWide } from "@bulkhead/core/problems";
@@ -11,7 +12,7 @@ import { useQuery } from "@tanstack/react-query";
 import { ActionLink } from "../../actions/action-link.tsx";
 import { useTRPC } from "../../api/trpc.ts";
 import { adoptPath } from "../../paths.ts";
-import { asCluster, type ForeignRow } from "./foreign-model.ts";
+import { asCluster } from "./foreign-model.ts";
 
 const refreshMs = 5_000;
 
@@ -21,7 +22,7 @@ export function useForeignPairs() {
   return useQuery(trpc.mscs.foreign.queryOptions(undefined, { refetchInterval: refreshMs }));
 }
 
-const columns: Column<ForeignRow>[] = [
+const columns: Column<ForeignPairRow>[] = [
   {
     header: "Pair",
     value: ({ cluster }) => cluster,
@@ -54,7 +55,7 @@ const columns: Column<ForeignRow>[] = [
   },
 ];
 
-export function Nodes({ row }: { row: ForeignRow }) {
+export function Nodes({ row }: { row: ForeignPairRow }) {
   const cluster = asCluster(row);
   return (
     <ul className="flex flex-wrap gap-x-4">
@@ -68,7 +69,7 @@ export function Nodes({ row }: { row: ForeignRow }) {
   );
 }
 
-export function Groups({ row }: { row: ForeignRow }) {
+export function Groups({ row }: { row: ForeignPairRow }) {
   const cluster = asCluster(row);
   const groups = cluster.view?.groups ?? [];
   if (groups.length === 0) return <span className="text-muted">none</span>;

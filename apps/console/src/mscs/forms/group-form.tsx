@@ -48,7 +48,9 @@ export function GroupForm({ cluster, name }: { cluster: string; name: string }) 
       />
       <SettingFields fields={sections} />
       <FailbackSection form={form} />
-      <PlacementSection />
+      <FormSection title="Startup and placement">
+        <SettingFields fields={others} />
+      </FormSection>
       <FormSection title="Other groups" note="Separate the names of groups with commas.">
         <SettingFields fields={links} />
       </FormSection>
@@ -63,14 +65,6 @@ const others = groupSettings.filter(
     kind !== "object" && name !== "preferredOwners" && !links.some((link) => link.name === name),
 );
 const sections = groupSettings.filter(({ kind }) => kind === "object");
-
-function PlacementSection() {
-  return (
-    <FormSection title="Startup and placement">
-      <SettingFields fields={others} />
-    </FormSection>
-  );
-}
 
 function FailbackSection({ form }: { form: ReturnType<typeof useForm<GroupValues>> }) {
   const [failback, from, to] = form.watch(["failback", "windowFrom", "windowTo"]);

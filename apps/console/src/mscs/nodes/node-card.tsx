@@ -12,18 +12,14 @@ import { MaintenanceMenuItem } from "../../actions/maintenance-menu-item.tsx";
 import { ServiceButton, ServiceMenuItems } from "../../jobs/service-control.tsx";
 import { NodeLink } from "../../node-link.tsx";
 import { MachineState } from "../../states/machine-state.tsx";
-import type { PairAction } from "../actions/pair-action.ts";
+import type { CommandProps } from "../actions/command-controls.tsx";
 import { LastReport } from "../last-report.tsx";
 import { AdvancedNodeItems, nodeRecovery } from "./node-menu.tsx";
 import { nodeGroupsText } from "./node-text.ts";
 
 type PairNode = MscsCluster["nodes"][number];
 
-interface NodeProps {
-  cluster: MscsCluster;
-  node: PairNode;
-  onAction: (action: PairAction) => void;
-}
+type NodeProps = CommandProps & { node: PairNode };
 
 export function NodeCard({ cluster, node, onAction }: NodeProps) {
   const condition = mscsNodeCondition(cluster, node.name);

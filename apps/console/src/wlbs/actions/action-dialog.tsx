@@ -15,16 +15,14 @@ import { wlbsCommandLine } from "../../states/cli.ts";
 import type { Action } from "./action.ts";
 import { Outcomes } from "./outcomes.tsx";
 
-/** @param action Null closes the dialog. Captured on opening, because the snapshot changes while it runs. */
-export function ActionDialog({
-  action,
-  cluster,
-  onClose,
-}: {
+interface ActionDialogProps {
   action: Action | null;
   cluster: WlbsCluster;
   onClose: () => void;
-}) {
+}
+
+/** @param action Null closes the dialog. Captured on opening, because the snapshot changes while it runs. */
+export function ActionDialog({ action, cluster, onClose }: ActionDialogProps) {
   return (
     <Dialog open={action !== null} onClose={onClose} title={action?.title ?? ""} lead={action?.lead ?? ""}>
       {action ? <ActionBody key={action.title} action={action} cluster={cluster} onClose={onClose} /> : null}
@@ -32,15 +30,7 @@ export function ActionDialog({
   );
 }
 
-function ActionBody({
-  action,
-  cluster,
-  onClose,
-}: {
-  action: Action;
-  cluster: WlbsCluster;
-  onClose: () => void;
-}) {
+function ActionBody({ action, cluster, onClose }: ActionDialogProps & { action: Action }) {
   const trpc = useTRPC();
   const command = useMutation(trpc.wlbs.command.mutationOptions());
   const [deadlineS, setDeadlineS] = useState<number | null>(null);

@@ -1,5 +1,5 @@
 /** The action menus for one host and for all hosts. Unavailable actions stay visible and show the reason. */
-import type { WlbsCluster, WlbsHost } from "@bulkhead/api/conditions";
+import type { WlbsHost } from "@bulkhead/api/conditions";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { AdvancedMenuGroup, EllipsisMenu, Menu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
 import {
@@ -21,9 +21,9 @@ import { MaintenanceMenuItem } from "../../actions/maintenance-menu-item.tsx";
 import { type Control, ServiceMenuItems } from "../../jobs/service-control.tsx";
 import { goTo } from "../../navigation.ts";
 import { wlbsFormPath, wlbsLookupPath } from "../../paths.ts";
-import { macsQuery, type Query, queryLabel } from "../queries/queries.ts";
+import { macsQuery, queryLabel } from "../queries/queries.ts";
 import { QueryMenuItems } from "../queries/query-menu-items.tsx";
-import type { Action } from "./action.ts";
+import type { ViewProps } from "../view-props.ts";
 import {
   allBlockedBy,
   blockedBy,
@@ -42,11 +42,7 @@ const icons: Record<HostVerb, ReactNode> = {
   reload: <RefreshCw aria-hidden />,
 };
 
-interface MenuProps {
-  cluster: WlbsCluster;
-  onAction: (action: Action) => void;
-  onQuery: (query: Query) => void;
-}
+type MenuProps = Omit<ViewProps, "now">;
 
 type HostProps = Omit<MenuProps, "onQuery"> & { host: WlbsHost };
 

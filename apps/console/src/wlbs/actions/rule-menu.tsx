@@ -7,8 +7,8 @@ import type { ReactNode } from "react";
 import { ActionItem } from "../../actions/action-item.tsx";
 import { goTo } from "../../navigation.ts";
 import { wlbsFormPath } from "../../paths.ts";
-import { type Query, queryBlockedBy, ruleQuery } from "../queries/queries.ts";
-import type { Action } from "./action.ts";
+import { queryBlockedBy, ruleQuery } from "../queries/queries.ts";
+import type { ViewProps } from "../view-props.ts";
 import {
   type RuleScope,
   ruleAction,
@@ -23,11 +23,7 @@ const icons: Record<RuleVerb, ReactNode> = {
   disable: <CircleSlash aria-hidden />,
 };
 
-interface RuleMenuProps {
-  scope: RuleScope;
-  onAction: (action: Action) => void;
-  onQuery: (query: Query) => void;
-}
+type RuleMenuProps = Pick<ViewProps, "onAction" | "onQuery"> & { scope: RuleScope };
 
 export function RuleMenu({ scope, onAction, onQuery }: RuleMenuProps) {
   const { cluster, rule, host } = scope;

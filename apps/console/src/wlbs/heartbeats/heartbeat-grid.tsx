@@ -3,6 +3,7 @@ import { duration } from "@bulkhead/core/format";
 import { cn } from "@bulkhead/ui/cn.ts";
 import { type KeyboardEvent, memo, useRef, useState } from "react";
 import { HostSwatch } from "../buckets/share-bar.tsx";
+import type { NameOf } from "../cluster-model.ts";
 import {
   classifyJitter,
   type HeartbeatLink,
@@ -15,8 +16,6 @@ import {
 
 /** Up to this many hosts, cells show metrics. Larger clusters get a compact symbol per cell. */
 const maxHostsWithMetrics = 8;
-
-type NameOf = (hostId: number) => string;
 
 interface GridProps {
   matrix: HeartbeatMatrix;

@@ -7,6 +7,7 @@ import type { WlbsCluster } from "@bulkhead/api/conditions";
 import { groupBy } from "@bulkhead/core/fleet";
 import { plural } from "@bulkhead/core/format";
 import { formatList } from "../../actions/effect.ts";
+import type { NameOf } from "../cluster-model.ts";
 
 /** The loss rate that triggers a warning. The default tolerance can absorb more, but not for long. */
 export const lossyPercent = 5;
@@ -99,8 +100,6 @@ export interface HeartbeatProblem {
   role: "bad" | "warn";
   text: string;
 }
-
-type NameOf = (hostId: number) => string;
 
 /** Summarizes heartbeat problems, so that a dead host or a partition produces just one message. */
 export function heartbeatProblems(matrix: HeartbeatMatrix, nameOf: NameOf): HeartbeatProblem[] {

@@ -8,11 +8,9 @@ import { TwoLines } from "@bulkhead/ui/two-lines.tsx";
 import { formatList } from "../../actions/effect.ts";
 import { timeOfDayText } from "../../charts/time-text.ts";
 import { HostSwatch } from "../buckets/share-bar.tsx";
-import { hostNameLookup } from "../cluster-model.ts";
+import { hostNameLookup, type NameOf } from "../cluster-model.ts";
 import type { ViewProps } from "../view-props.ts";
 import { causeLabels, durationWidth, type HistoryRow, historyRows, isUnplanned } from "./history-model.ts";
-
-type NameOf = (hostId: number) => string;
 
 function columnsFor(nameOf: NameOf): Column<HistoryRow>[] {
   return [

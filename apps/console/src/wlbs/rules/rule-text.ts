@@ -4,6 +4,7 @@ import { groupBy } from "@bulkhead/core/fleet";
 import { duration, plural } from "@bulkhead/core/format";
 import { type Probe, type ProbeCheck, probesOf, programText } from "@bulkhead/core/probes";
 import { formatRuleTarget, type Hook, type PortRule, rulesOf } from "@bulkhead/core/wlbs";
+import type { NameOf } from "../cluster-model.ts";
 
 const affinityDescriptions: Record<PortRule["affinity"], string> = {
   none: "each connection is balanced separately",
@@ -26,8 +27,6 @@ export function affinityShort({ mode, affinity, affinityTimeoutMin }: PortRule):
   if (mode !== "multiple") return "–";
   return affinityTimeoutMin > 0 ? `${affinity}, extended ${affinityTimeoutMin} min` : affinity;
 }
-
-type NameOf = (hostId: number) => string;
 
 /** Describes how hosts share the rule: "equal load", "web-1 80, others 50" or "web-1, then web-2". */
 export function sharingText(rule: PortRule, nameOf: NameOf): string {
