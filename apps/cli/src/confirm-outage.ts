@@ -1,6 +1,5 @@
 /** Warns before a command that would leave a service without a node or lose something, and asks on a terminal. */
-import { TRPCClientError } from "@trpc/client";
-import { Failure } from "./failure.ts";
+import { Failure, httpStatusOf } from "./failure.ts";
 import { confirmYes, isInteractive } from "./prompt.ts";
 import type { Session } from "./session.ts";
 import { writeLine } from "./terminal.ts";
@@ -24,7 +23,5 @@ export async function confirmOutage(
 
 /** An older controller lacks the query. The command itself reports and audits a wrong name or a missing permission. */
 function isLeftToCommand(error: unknown): boolean {
-  if (!(error instanceof TRPCClientError)) return false;
-  const { httpStatus } = (error.data ?? {}) as { httpStatus?: number };
-  return httpStatus === 403 || httpStatus === 404;
+  return [403, 404].includes(httpStatusOf(error));
 }

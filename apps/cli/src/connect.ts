@@ -11,7 +11,7 @@ import { installedVersion } from "@bulkhead/controller/paths";
 import { authStepRefusals } from "@bulkhead/core/people";
 import { createTRPCClient, httpBatchLink } from "@trpc/client";
 import superjson from "superjson";
-import { Failure } from "./failure.ts";
+import { errorCode, Failure } from "./failure.ts";
 import { type Login, storedLogin } from "./login.ts";
 import { isInteractive } from "./prompt.ts";
 import { request } from "./request.ts";
@@ -150,9 +150,8 @@ function readToken({ tokenFile, data, url }: GlobalOptions): string {
   try {
     return fs.readFileSync(file, "utf8").trim();
   } catch (error) {
-    const code = error instanceof Error && "code" in error ? String(error.code) : "error";
     throw new Failure(
-      `Cannot read the token file ${file} (${code}). Run the command as the controller's user, or pass --token-file.`,
+      `Cannot read the token file ${file} (${errorCode(error)}). Run the command as the controller's user, or pass --token-file.`,
     );
   }
 }
@@ -162,14 +161,10 @@ function readControllerInfo(file: string): unknown {
   try {
     return JSON.parse(fs.readFileSync(file, "utf8"));
   } catch (error) {
-    if (isPermissionError(error))
+    if (["EACCES", "EPERM"].includes(errorCode(error)))
       throw new Failure(
         `The controller's files in ${path.dirname(file)} belong to another user. Run the command as that user, for example with sudo.`,
       );
     return null;
   }
-}
-
-function isPermissionError(error: unknown): boolean {
-  return error instanceof Error && "code" in error && (error.code === "EACCES" || error.code === "EPERM");
 }

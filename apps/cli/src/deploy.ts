@@ -6,7 +6,7 @@ import { formatList } from "@bulkhead/core/fleet";
 import { type Command, Option } from "commander";
 import type { Api } from "./connect.ts";
 import { deploymentText } from "./deployment-text.ts";
-import { Failure } from "./failure.ts";
+import { Failure, httpStatusOf } from "./failure.ts";
 import { printReport } from "./output.ts";
 import { planText, printRemovals, removalNames } from "./plan-text.ts";
 import { confirmYes, isInteractive } from "./prompt.ts";
@@ -104,8 +104,7 @@ export async function waitForDeployment(api: Api, deployment: DeploymentView): P
       view = (await api.deployments.get.query({ id: deployment.id })) ?? view;
       lastResponseAt = Date.now();
     } catch (error) {
-      const { httpStatus = 503 } = (error as { data?: { httpStatus?: number } }).data ?? {};
-      if (httpStatus < 500 || Date.now() - lastResponseAt > takeoverMs) throw error;
+      if (httpStatusOf(error) < 500 || Date.now() - lastResponseAt > takeoverMs) throw error;
     }
   }
   return view;

@@ -24,7 +24,8 @@ export function toFailure(error: unknown, url: string | null): Failure {
   if (connectionError !== null) return new Failure(connectionError, { wantsHint: false });
   if (error instanceof TRPCClientError) {
     const refusals = extractRefusals(error.data);
-    const exitCode = isUsageError(error.data) ? 2 : 1;
+    // 400 and 422 mean that the input is invalid regardless of the fleet's state.
+    const exitCode = [400, 422].includes(httpStatusOf(error)) ? 2 : 1;
     if (refusals.length > 0)
       return new Failure(refusals.map((each) => escapeControls(refusalMessage(each))).join("\n"), {
         refusals,
@@ -39,10 +40,14 @@ export function toFailure(error: unknown, url: string | null): Failure {
   return new Failure(errorText(error));
 }
 
-/** 400 and 422 mean that the input is invalid regardless of the fleet's state. */
-function isUsageError(data: unknown): boolean {
-  if (typeof data !== "object" || data === null || !("httpStatus" in data)) return false;
-  return data.httpStatus === 400 || data.httpStatus === 422;
+/** The HTTP status of a failed API call. An error without a response counts as 503. */
+export function httpStatusOf(error: unknown): number {
+  return (error as { data?: { httpStatus?: number } }).data?.httpStatus ?? 503;
+}
+
+/** The code of a system error, such as ENOENT. */
+export function errorCode(error: unknown): string {
+  return error instanceof Error && "code" in error ? String(error.code) : "error";
 }
 
 /** Mentions `--yes` when the API asks for confirmation. */

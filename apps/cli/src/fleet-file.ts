@@ -1,7 +1,7 @@
 /** Reads the fleet file for `plan -f` and `apply -f` from disk or standard input. */
 import fs from "node:fs";
 import { fleetFileBytesMax, howToFix, readFleetFile } from "@bulkhead/core/fleet";
-import { Failure } from "./failure.ts";
+import { errorCode, Failure } from "./failure.ts";
 
 /** `-` is standard input. */
 export async function fleetFileText(file: string): Promise<string> {
@@ -25,7 +25,7 @@ export async function readBytes(file: string, maxBytes: number): Promise<Buffer>
       if (length > maxBytes) break;
     }
   } catch (error) {
-    const code = error instanceof Error && "code" in error ? String(error.code) : "error";
+    const code = errorCode(error);
     throw new Failure(`Cannot read ${file}: ${reasons[code] ?? code}.`, { exitCode: 2 });
   }
   return Buffer.concat(chunks);

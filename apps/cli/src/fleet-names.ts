@@ -1,12 +1,10 @@
 /** Resolves the names on a command line before the command runs, so that every command accepts every spelling. */
 
-import type { AppRouter } from "@bulkhead/api";
 import { parseRuleTarget } from "@bulkhead/core/fields";
 import { findName, isSameName } from "@bulkhead/core/fleet";
 import { type FleetObject, fleetObjects, resolveName, whyUnusable } from "@bulkhead/core/names";
-import { isTRPCClientError } from "@trpc/client";
 import type { Argument, Command, Option } from "commander";
-import { Failure } from "./failure.ts";
+import { Failure, httpStatusOf } from "./failure.ts";
 import { argumentAt, commandPath, type NameInput, nameInputOf } from "./name-arguments.ts";
 import type { Session } from "./session.ts";
 
@@ -19,7 +17,7 @@ export async function loadNames(
     return await fleet.names.query(undefined, options);
   } catch (error) {
     // Controller 0.3 lacks the query.
-    if (!isTRPCClientError<AppRouter>(error) || error.data?.httpStatus !== 404) throw error;
+    if (httpStatusOf(error) !== 404) throw error;
     return fleetObjects(await fleet.snapshot.query(undefined, options));
   }
 }

@@ -1,6 +1,6 @@
 /** Downloads a report as a web page. */
 import fs from "node:fs";
-import { Failure } from "./failure.ts";
+import { errorCode, Failure } from "./failure.ts";
 import type { Session } from "./session.ts";
 import { writeLine } from "./terminal.ts";
 
@@ -12,8 +12,7 @@ export async function saveHtmlReport(session: Session, path: string, file: strin
   try {
     fs.writeFileSync(file, await response.text(), { flag: "wx" });
   } catch (error) {
-    const code = error instanceof Error && "code" in error ? String(error.code) : "error";
-    throw new Failure(`Cannot write the report to ${file} (${code}).`);
+    throw new Failure(`Cannot write the report to ${file} (${errorCode(error)}).`);
   }
   if (!session.json()) writeLine(`Written to ${file}.`);
 }

@@ -1,7 +1,6 @@
 /** Adds CPU, memory, disks and updates to the nodes that a command prints. */
 import type { NodeUsage } from "@bulkhead/api";
-import { isRecord } from "@bulkhead/core/fleet";
-import { TRPCClientError } from "@trpc/client";
+import { httpStatusOf } from "../failure.ts";
 import type { Session } from "../session.ts";
 
 /** Looks up a node's usage. Without `name`, all nodes are asked. */
@@ -11,8 +10,7 @@ export async function fetchUsage(session: Session, name?: string): Promise<(node
     .nodes.usage.query({ name })
     .catch((error: unknown) => {
       // Controllers up to 0.3 lack the procedure.
-      const data: unknown = error instanceof TRPCClientError && error.data;
-      if (isRecord(data) && data["httpStatus"] === 404) return null;
+      if (httpStatusOf(error) === 404) return null;
       throw error;
     });
   const byName = new Map(answers?.map((each) => [each.name, each]));

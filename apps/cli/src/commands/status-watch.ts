@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Service, serviceSentence } from "@bulkhead/core/services";
 import { fixLines } from "../causes-text.ts";
+import { httpStatusOf } from "../failure.ts";
 import { printReport, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
 import { writeLine } from "../terminal.ts";
@@ -47,7 +48,6 @@ export async function watchServices(
 
 /** The watch outlasts a restart or takeover of the controller, but not a revoked token. */
 function nullIfUnavailable(error: unknown): null {
-  const { httpStatus = 503 } = (error as { data?: { httpStatus?: number } }).data ?? {};
-  if (httpStatus < 500) throw error;
+  if (httpStatusOf(error) < 500) throw error;
   return null;
 }

@@ -4,7 +4,7 @@ import type { ForeignPairRow } from "@bulkhead/api";
 import { plural } from "@bulkhead/core/format";
 import type { AdoptionItem, AdoptionReport } from "@bulkhead/core/mscs";
 import type { Command } from "commander";
-import { Failure } from "../../failure.ts";
+import { errorCode, Failure } from "../../failure.ts";
 import { ago, print } from "../../output.ts";
 import type { Session } from "../../session.ts";
 
@@ -40,8 +40,7 @@ export function writeNewFile(file: string, text: string): void {
   try {
     fs.writeFileSync(file, text, { flag: "wx" });
   } catch (error) {
-    const code = error instanceof Error && "code" in error ? String(error.code) : "error";
-    throw new Failure(`Cannot write the fleet file section to ${file} (${code}).`);
+    throw new Failure(`Cannot write the fleet file section to ${file} (${errorCode(error)}).`);
   }
 }
 

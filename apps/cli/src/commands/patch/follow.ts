@@ -2,9 +2,8 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { JobView } from "@bulkhead/api";
 import { plural, shortHash } from "@bulkhead/core/format";
-import { TRPCClientError } from "@trpc/client";
 import type { Api } from "../../connect.ts";
-import { Failure, toFailure } from "../../failure.ts";
+import { Failure, httpStatusOf, toFailure } from "../../failure.ts";
 import { print, timeText } from "../../output.ts";
 import type { Session } from "../../session.ts";
 import { writeLine } from "../../terminal.ts";
@@ -49,10 +48,7 @@ async function nextView(session: Session, id: string): Promise<JobView> {
     try {
       return await session.api().jobs.get.query({ id });
     } catch (error) {
-      const { httpStatus = 503 } = (error instanceof TRPCClientError ? (error.data ?? {}) : {}) as {
-        httpStatus?: number;
-      };
-      if (httpStatus < 500) throw error;
+      if (httpStatusOf(error) < 500) throw error;
       const { message } = toFailure(error, session.contactedUrl());
       if (Date.now() >= giveUpAt)
         throw new Failure(`${message}\nJob ${shortHash(id)} continues when the controller is back.`);
