@@ -118,25 +118,17 @@ function addPairFaults(lab: Command, session: Session): void {
 async function callLab(dataDir: string, request: object): Promise<Record<string, unknown>> {
   const file = path.join(dataDir, "lab.sock");
   if (Buffer.byteLength(file) < maxSocketPathBytes || !fs.existsSync(dataDir))
-    return sendRequest({ file, dataDir, request });
+    return sendRequest(file, dataDir, request);
   // The path is too long for a socket address, so reach the directory through its file descriptor.
   const directory = fs.openSync(dataDir, "r");
   try {
-    return await sendRequest({ file: `/proc/self/fd/${directory}/lab.sock`, dataDir, request });
+    return await sendRequest(`/proc/self/fd/${directory}/lab.sock`, dataDir, request);
   } finally {
     fs.closeSync(directory);
   }
 }
 
-function sendRequest({
-  file,
-  dataDir,
-  request,
-}: {
-  file: string;
-  dataDir: string;
-  request: object;
-}): Promise<Record<string, unknown>> {
+function sendRequest(file: string, dataDir: string, request: object): Promise<Record<string, unknown>> {
   return new Promise((resolve, reject) => {
     const socket = net.connect(file);
     let text = "";

@@ -12,27 +12,19 @@ const pollIntervalMs = 400;
 /** Extra time after the operation's deadline, to allow for delivery of the result and for clock skew. */
 const graceMs = 30_000;
 
-export interface FollowOptions {
-  /** Called once for each new step. */
-  printLine(line: string): void;
-  /** Overridden in tests. */
-  now?: () => number;
-}
-
 /** Returns the finished operation, or its last known state on timeout. */
 export async function waitForOperation(
   api: Api,
   started: StartedOperation,
-  options: FollowOptions,
+  printLine: (line: string) => void,
 ): Promise<StartedOperation> {
-  const { printLine, now = Date.now } = options;
-  const end = now() + Math.max(0, started.deadlineAt - started.startedAt) + graceMs;
+  const end = Date.now() + Math.max(0, started.deadlineAt - started.startedAt) + graceMs;
   let operation = started;
   let printed = 0;
   for (;;) {
     for (const { text } of operation.steps.slice(printed)) printLine(text);
     printed = operation.steps.length;
-    if (operation.state !== "running" || now() > end) return operation;
+    if (operation.state !== "running" || Date.now() > end) return operation;
     await pause(pollIntervalMs);
     const { mscs } = await api.fleet.snapshot.query();
     operation = mscs.flatMap(({ acts }) => acts).find(({ id }) => id === operation.id) ?? operation;
