@@ -1,5 +1,5 @@
 /** The DRBD resource type. */
-import { forAllDistributions } from "../../fleet/index.ts";
+import { forAllDistributions, required } from "../../fleet/index.ts";
 import { defineResourceType } from "./descriptor.ts";
 
 /** For a disk that is only consistent, not up to date, up to date without its peer, and up to date with it. */
@@ -24,8 +24,7 @@ export const drbd = defineResourceType({
         says: "expected the name of a DRBD resource, for example r0",
       },
       values: "the name of a DRBD resource",
-      fallback: null,
-      isRequired: true,
+      ...required,
     },
   ],
   runs: "replicated",

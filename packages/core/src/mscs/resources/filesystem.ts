@@ -1,4 +1,5 @@
 /** The Physical Disk resource type. */
+import { defaultsTo, required } from "../../fleet/index.ts";
 import { defineResourceType } from "./descriptor.ts";
 
 const parameters = { device: "device", mount: "directory", fs: "fstype", options: "options" };
@@ -13,16 +14,14 @@ export const filesystem = defineResourceType({
       title: "Device",
       help: "The block device, by a path that is the same on both nodes, for example under /dev/disk/by-id.",
       kind: "path",
-      fallback: null,
-      isRequired: true,
+      ...required,
     },
     {
       name: "mount",
       title: "Mount point",
       help: "The directory where the file system is mounted. It is created if it does not exist.",
       kind: "path",
-      fallback: null,
-      isRequired: true,
+      ...required,
     },
     {
       name: "fs",
@@ -30,8 +29,7 @@ export const filesystem = defineResourceType({
       help: "The type of the file system.",
       kind: "choice",
       choices: ["ext4", "xfs", "btrfs", "ext3"],
-      fallback: "ext4",
-      isRequired: false,
+      ...defaultsTo("ext4"),
     },
     {
       name: "options",
@@ -40,8 +38,7 @@ export const filesystem = defineResourceType({
       kind: "text",
       pattern: { source: "^[A-Za-z0-9_,=.:/-]{0,512}$", says: "expected mount options separated by commas" },
       values: "mount options, separated by commas",
-      fallback: "",
-      isRequired: false,
+      ...defaultsTo(""),
     },
     {
       name: "quickMount",
@@ -49,8 +46,7 @@ export const filesystem = defineResourceType({
       help: "Recommended. Bulkhead's own resource agent mounts the disk, which speeds up moves and failovers. Changing this restarts the group.",
       kind: "flag",
       // Pacemaker restarts a resource whose agent changes, so an update must not enable this.
-      fallback: false,
-      isRequired: false,
+      ...defaultsTo(false),
       later: true,
     },
   ],

@@ -1,4 +1,5 @@
 /** The Generic Application resource type. */
+import { defaultsTo, required } from "../../fleet/index.ts";
 import { defineResourceType } from "./descriptor.ts";
 import { user } from "./user.ts";
 
@@ -17,16 +18,14 @@ export const genericApplication = defineResourceType({
         says: "expected one line with the program and its arguments",
       },
       values: "a command line",
-      fallback: null,
-      isRequired: true,
+      ...required,
     },
     {
       name: "directory",
       title: "Current directory",
       help: "The program starts in this directory.",
       kind: "path",
-      fallback: "/",
-      isRequired: false,
+      ...defaultsTo("/"),
     },
     user,
     {
@@ -35,8 +34,7 @@ export const genericApplication = defineResourceType({
       help: "The signal that stops the program. It is killed after 5 s unless it is saving data; raise the pending timeout to give it longer.",
       kind: "choice",
       choices: ["TERM", "INT", "QUIT", "HUP", "USR1", "USR2"],
-      fallback: "TERM",
-      isRequired: false,
+      ...defaultsTo("TERM"),
     },
   ],
   mayRun: ["both"],

@@ -1,4 +1,5 @@
 /** The Generic Script resource type. */
+import { required } from "../../fleet/index.ts";
 import { defineResourceType } from "./descriptor.ts";
 import { user } from "./user.ts";
 
@@ -12,8 +13,7 @@ export const genericScript = defineResourceType({
       title: "Script",
       help: "An executable file, the same on both nodes.",
       kind: "path",
-      fallback: null,
-      isRequired: true,
+      ...required,
     },
     user,
   ],

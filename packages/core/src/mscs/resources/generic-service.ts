@@ -1,4 +1,5 @@
 /** The Generic Service resource type. */
+import { defaultsTo, required } from "../../fleet/index.ts";
 import { defineResourceType } from "./descriptor.ts";
 
 export const genericService = defineResourceType({
@@ -16,8 +17,7 @@ export const genericService = defineResourceType({
         says: "expected the name of a systemd unit, for example nginx.service",
       },
       values: "the name of a systemd unit",
-      fallback: null,
-      isRequired: true,
+      ...required,
     },
     {
       name: "manager",
@@ -25,8 +25,7 @@ export const genericService = defineResourceType({
       help: "systemd: a unit. lsb: a script in /etc/init.d. service: whichever of the two exists. Adoption sets this, because changing it restarts the service.",
       kind: "choice",
       choices: ["systemd", "lsb", "service"],
-      fallback: "systemd",
-      isRequired: false,
+      ...defaultsTo("systemd"),
       later: "init scripts as resources",
     },
   ],

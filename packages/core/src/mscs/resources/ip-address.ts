@@ -1,5 +1,5 @@
 /** The IP Address resource type. */
-import { type Cidr, parseCidr } from "../../fleet/index.ts";
+import { type Cidr, optional, parseCidr, required } from "../../fleet/index.ts";
 import { defineResourceType } from "./descriptor.ts";
 
 export const ipAddress = defineResourceType({
@@ -18,16 +18,14 @@ export const ipAddress = defineResourceType({
       },
       storedAs: ["address", "prefixLength"],
       text: ({ address }: Cidr): string => address,
-      fallback: null,
-      isRequired: true,
+      ...required,
     },
     {
       name: "interface",
       title: "Interface",
       help: "The network interface for this address. If omitted, each node uses its interface in the same subnet.",
       kind: "interface",
-      fallback: null,
-      isRequired: false,
+      ...optional,
     },
   ],
   requires: [],

@@ -1,5 +1,5 @@
 /** The Message Queue resource type. */
-import { forAllDistributions } from "../../fleet/index.ts";
+import { defaultsTo, forAllDistributions, optional, required } from "../../fleet/index.ts";
 import { defineResourceType, needsAddress, needsDisk } from "./descriptor.ts";
 
 export const messageQueue = defineResourceType({
@@ -13,24 +13,21 @@ export const messageQueue = defineResourceType({
       help: "rabbitmq (AMQP) or mosquitto (MQTT).",
       kind: "choice",
       choices: ["rabbitmq", "mosquitto"],
-      fallback: "rabbitmq",
-      isRequired: false,
+      ...defaultsTo("rabbitmq"),
     },
     {
       name: "dataDir",
       title: "Data directory",
       help: "Where queues and messages are stored, on one of the group's disks.",
       kind: "path",
-      fallback: null,
-      isRequired: true,
+      ...required,
     },
     {
       name: "port",
       title: "Port",
       help: "TCP port of the broker.",
       kind: "port",
-      fallback: null,
-      isRequired: false,
+      ...optional,
       usual: ({ broker }: { broker: string }): number => (broker === "mosquitto" ? 1883 : 5672),
       defaultText: "5672 for rabbitmq, 1883 for mosquitto",
       isAlwaysWritten: true,

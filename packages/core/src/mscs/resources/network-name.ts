@@ -1,4 +1,5 @@
 /** The Network Name resource type. */
+import { defaultsTo, optional, required } from "../../fleet/index.ts";
 import { defineResourceType } from "./descriptor.ts";
 
 export const networkName = defineResourceType({
@@ -11,16 +12,14 @@ export const networkName = defineResourceType({
       title: "Name",
       help: "The fully qualified name, for example sql.example.com.",
       kind: "hostName",
-      fallback: null,
-      isRequired: true,
+      ...required,
     },
     {
       name: "ip",
       title: "Address resource",
       help: "The ipAddress resource that this name resolves to.",
       kind: "resource",
-      fallback: null,
-      isRequired: true,
+      ...required,
     },
     {
       name: "update",
@@ -28,8 +27,7 @@ export const networkName = defineResourceType({
       help: "dns: a server that accepts dynamic updates (RFC 2136). hosts: /etc/hosts on the node that runs the group.",
       kind: "choice",
       choices: ["dns", "hosts"],
-      fallback: "hosts",
-      isRequired: false,
+      ...defaultsTo("hosts"),
     },
     {
       name: "server",
@@ -38,16 +36,14 @@ export const networkName = defineResourceType({
       kind: "text",
       pattern: { source: "^[0-9a-fA-F:.]{2,45}$", says: "expected the IP address of the DNS server" },
       values: "an IP address",
-      fallback: null,
-      isRequired: false,
+      ...optional,
     },
     {
       name: "keyFile",
       title: "Key file",
       help: "TSIG key file on both nodes, readable only by root. Without it, updates are not signed.",
       kind: "path",
-      fallback: null,
-      isRequired: false,
+      ...optional,
     },
     {
       name: "ttlS",
@@ -55,8 +51,7 @@ export const networkName = defineResourceType({
       help: "How long resolvers may cache the record. Clients may use an old address for that long.",
       kind: "number",
       range: [1, 86_400],
-      fallback: 300,
-      isRequired: false,
+      ...defaultsTo(300),
     },
   ],
   requires: [{ anyOf: ["ipAddress"], why: "A name needs an address to resolve to." }],

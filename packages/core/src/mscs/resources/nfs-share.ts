@@ -1,4 +1,5 @@
 /** The File Share (NFS) resource type. */
+import { defaultsTo, required } from "../../fleet/index.ts";
 import { defineResourceType, needsAddress, needsDisk } from "./descriptor.ts";
 
 export const nfsShare = defineResourceType({
@@ -11,8 +12,7 @@ export const nfsShare = defineResourceType({
       title: "Directory",
       help: "The exported directory, on one of the group's disks.",
       kind: "path",
-      fallback: null,
-      isRequired: true,
+      ...required,
     },
     {
       name: "clients",
@@ -24,8 +24,7 @@ export const nfsShare = defineResourceType({
         says: "expected a network, a host name or *, without spaces",
       },
       values: "a network, a host name or `*`",
-      fallback: null,
-      isRequired: true,
+      ...required,
     },
     {
       name: "options",
@@ -34,8 +33,7 @@ export const nfsShare = defineResourceType({
       kind: "text",
       pattern: { source: "^[a-z0-9_,=]{1,255}$", says: "expected export options separated by commas" },
       values: "export options, separated by commas",
-      fallback: "rw,sync,no_subtree_check",
-      isRequired: false,
+      ...defaultsTo("rw,sync,no_subtree_check"),
     },
     {
       name: "fsid",
@@ -43,8 +41,7 @@ export const nfsShare = defineResourceType({
       help: "Identifies the export on both nodes, so that clients keep their file handles after a failover. 0 is the NFSv4 root.",
       kind: "number",
       range: [0, 65_535],
-      fallback: null,
-      isRequired: true,
+      ...required,
     },
   ],
   requires: [needsDisk, needsAddress],

@@ -1,4 +1,5 @@
 /** The resource type for any other OCF resource agent. */
+import { defaultsTo, optional, required } from "../../fleet/index.ts";
 import { defineResourceType } from "./descriptor.ts";
 
 export const ocf = defineResourceType({
@@ -16,24 +17,21 @@ export const ocf = defineResourceType({
         says: "expected ocf:provider:type, for example ocf:heartbeat:nginx",
       },
       values: "`ocf:provider:type`",
-      fallback: null,
-      isRequired: true,
+      ...required,
     },
     {
       name: "parameters",
       title: "Parameters",
       help: "Parameter names and values, as described in the agent's metadata.",
       kind: "parameters",
-      fallback: null,
-      isRequired: false,
+      ...optional,
     },
     {
       name: "holdsSharedDisk",
       title: "Holds a shared disk",
       help: "Enable this if running the resource on both nodes at once would destroy data. The pair then needs fencing and a witness.",
       kind: "flag",
-      fallback: false,
-      isRequired: false,
+      ...defaultsTo(false),
     },
   ],
   mayRun: ["both", "replicated"],

@@ -1,4 +1,5 @@
 /** The PostgreSQL resource type. */
+import { defaultsTo, optional, required } from "../../fleet/index.ts";
 import { defineResourceType } from "./descriptor.ts";
 
 /** The socket directory of the Debian, Ubuntu and PGDG packages. */
@@ -23,8 +24,7 @@ export const postgresql = defineResourceType({
       title: "Data directory",
       help: "A directory on one of the group's disks, created by initdb and owned by postgres.",
       kind: "path",
-      fallback: null,
-      isRequired: true,
+      ...required,
     },
     {
       name: "binDir",
@@ -32,24 +32,21 @@ export const postgresql = defineResourceType({
       help: "The directory that contains pg_ctl and psql. Required if several versions are installed and there is no /usr/bin/pg_ctl.",
       kind: "path",
       defaultText: "/usr/bin if pg_ctl is there, otherwise the only installed version",
-      fallback: null,
-      isRequired: false,
+      ...optional,
     },
     {
       name: "port",
       title: "Port",
       help: "TCP port of the server.",
       kind: "port",
-      fallback: 5432,
-      isRequired: false,
+      ...defaultsTo(5432),
     },
     {
       name: "configFile",
       title: "Settings file",
       help: "Needed only if postgresql.conf is not in the data directory. On Debian it is in /etc/postgresql/VERSION/main. It must be the same on both nodes.",
       kind: "path",
-      fallback: null,
-      isRequired: false,
+      ...optional,
       later: true,
     },
   ],

@@ -1,4 +1,5 @@
 /** The Print Spooler resource type. */
+import { required } from "../../fleet/index.ts";
 import { defineResourceType, needsAddress, needsDisk } from "./descriptor.ts";
 
 export const printSpooler = defineResourceType({
@@ -11,8 +12,7 @@ export const printSpooler = defineResourceType({
       title: "Spool directory",
       help: "Print jobs are stored here and continue after a failover.",
       kind: "path",
-      fallback: null,
-      isRequired: true,
+      ...required,
     },
   ],
   requires: [needsDisk, needsAddress],

@@ -1,4 +1,5 @@
 /** The replicated PostgreSQL resource type (docs/guides/replicated-postgresql.md). */
+import { defaultsTo, optional } from "../../fleet/index.ts";
 import { defineResourceType } from "./descriptor.ts";
 
 /** The name of the feature, which the witness's agent must support too. */
@@ -17,8 +18,7 @@ export const replicatedPostgresql = defineResourceType({
       kind: "path",
       defaultText:
         "that of the only cluster in /etc/postgresql, otherwise /var/lib/pgsql/data or the only /var/lib/pgsql/VERSION/data",
-      fallback: null,
-      isRequired: false,
+      ...optional,
     },
     {
       name: "configFile",
@@ -26,8 +26,7 @@ export const replicatedPostgresql = defineResourceType({
       help: "The path of postgresql.conf. If it is outside the data directory, keep it the same on both nodes.",
       kind: "path",
       defaultText: "that of the cluster in /etc/postgresql, otherwise the one in the data directory",
-      fallback: null,
-      isRequired: false,
+      ...optional,
     },
     {
       name: "binDir",
@@ -35,32 +34,28 @@ export const replicatedPostgresql = defineResourceType({
       help: "The directory that contains pg_ctl and psql.",
       kind: "path",
       defaultText: "that of the version that created the data directory",
-      fallback: null,
-      isRequired: false,
+      ...optional,
     },
     {
       name: "port",
       title: "Port",
       help: "TCP port of the server. The replica connects to it over the heartbeat networks.",
       kind: "port",
-      fallback: 5432,
-      isRequired: false,
+      ...defaultsTo(5432),
     },
     {
       name: "synchronous",
       title: "Synchronous",
       help: "Commits wait for the replica, so a failover loses none. If this is off, the group can be moved, but only an admin can promote the replica after a failure.",
       kind: "flag",
-      fallback: true,
-      isRequired: false,
+      ...defaultsTo(true),
     },
     {
       name: "strict",
       title: "Strict",
       help: "No commit is acknowledged while it is on one disk only, so commits wait for as long as either node is down.",
       kind: "flag",
-      fallback: false,
-      isRequired: false,
+      ...defaultsTo(false),
       later: true,
     },
     {
@@ -68,8 +63,7 @@ export const replicatedPostgresql = defineResourceType({
       title: "Wait for fencing",
       help: "If this is off, the witness decides which node continues, so a takeover needs no fence device. The group can then have only addresses beside the database, and the witness needs TCP port 5404. Changing it restarts nothing.",
       kind: "flag",
-      fallback: true,
-      isRequired: false,
+      ...defaultsTo(true),
       later: takeoverWithoutFencing,
     },
     {
@@ -77,8 +71,7 @@ export const replicatedPostgresql = defineResourceType({
       title: "CA certificate",
       help: "A file on both nodes. The replica then connects only with TLS, and verifies the primary's certificate.",
       kind: "path",
-      fallback: null,
-      isRequired: false,
+      ...optional,
       later: true,
     },
     {
@@ -87,8 +80,7 @@ export const replicatedPostgresql = defineResourceType({
       help: "With tlsCaFile: the host name that the certificates of both nodes contain.",
       kind: "hostName",
       defaultText: "the name of the primary's node",
-      fallback: null,
-      isRequired: false,
+      ...optional,
       later: true,
     },
   ],

@@ -1,5 +1,5 @@
 /** The File Share (SMB) resource type. */
-import { forAllDistributions } from "../../fleet/index.ts";
+import { defaultsTo, forAllDistributions, required } from "../../fleet/index.ts";
 import { defineResourceType, needsAddress, needsDisk } from "./descriptor.ts";
 
 export const smbShare = defineResourceType({
@@ -17,24 +17,21 @@ export const smbShare = defineResourceType({
         says: "expected a share name of 1 to 80 letters, digits, dots, dashes or underscores",
       },
       values: "1 to 80 letters, digits, dots, dashes or underscores",
-      fallback: null,
-      isRequired: true,
+      ...required,
     },
     {
       name: "directory",
       title: "Directory",
       help: "The shared directory, on one of the group's disks.",
       kind: "path",
-      fallback: null,
-      isRequired: true,
+      ...required,
     },
     {
       name: "readOnly",
       title: "Read only",
       help: "Clients can read but not write.",
       kind: "flag",
-      fallback: false,
-      isRequired: false,
+      ...defaultsTo(false),
     },
   ],
   requires: [needsDisk, needsAddress],

@@ -1,5 +1,5 @@
 /** The Time Service resource type. */
-import { forAllDistributions } from "../../fleet/index.ts";
+import { forAllDistributions, optional } from "../../fleet/index.ts";
 import { defineResourceType } from "./descriptor.ts";
 
 export const timeService = defineResourceType({
@@ -12,8 +12,7 @@ export const timeService = defineResourceType({
       title: "Configuration",
       help: "A chrony.conf on both nodes or on one of the group's disks. Defaults to /etc/chrony/chrony.conf.",
       kind: "path",
-      fallback: null,
-      isRequired: false,
+      ...optional,
     },
   ],
   requires: [],

@@ -1,5 +1,5 @@
 /** The `user` field, shared by the types that run a custom program. */
-import type { Field } from "../../fleet/index.ts";
+import { defaultsTo, type Field } from "../../fleet/index.ts";
 
 export const user = {
   name: "user",
@@ -8,6 +8,5 @@ export const user = {
   kind: "text",
   pattern: { source: "^[a-z_][a-z0-9_-]{0,31}$", says: "expected the name of a Linux user" },
   values: "a user name",
-  fallback: "root",
-  isRequired: false,
+  ...defaultsTo("root"),
 } as const satisfies Field;
