@@ -47,6 +47,7 @@ import { type LinkSession, openLinkSession } from "./link-session.ts";
 import { policyObjects } from "./local-names.ts";
 import { answerLocal } from "./local-requests.ts";
 import { readLogs } from "./logs/read-logs.ts";
+import { orNull } from "./machine/system-files.ts";
 import { runOutsideChecks } from "./outside-checks.ts";
 import type { PatchHandler } from "./patch/patch-handler.ts";
 import type { NodePaths } from "./paths.ts";
@@ -395,11 +396,13 @@ export class Agent {
 
   #openLink(): LinkSession {
     const { identity, clock, log, connect, environment, system } = this.#options;
+    // The agent works without a machine ID, but the controller then cannot use it to detect a clone.
+    const machineId = orNull(() => system.machineId()) ?? "none";
     return openLinkSession({
       identity,
       controllers: this.#controllers,
       environment,
-      speaker: { instance: this.#instance, machineId: machineIdOf(system), hostname: hostname() },
+      speaker: { instance: this.#instance, machineId, hostname: hostname() },
       clock,
       log,
       connect: connect ?? createLinkClient,
@@ -454,14 +457,5 @@ export class Agent {
       mayInstall: this.#options.mayInstall ?? false,
       onStatus: () => this.#reporter.statusChanged(),
     };
-  }
-}
-
-/** The agent works without a machine ID, but the controller then cannot use it to detect a clone. */
-function machineIdOf(system: SystemReader): string {
-  try {
-    return system.machineId();
-  } catch {
-    return "none";
   }
 }

@@ -3,6 +3,7 @@ import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { type Parsed, parsed, unreadable } from "@bulkhead/protocol";
 import * as z from "zod";
+import { orNull } from "./machine/system-files.ts";
 
 /** Loopback only by default, because the metrics reveal who uses the cluster. */
 const defaultMetrics = { address: "127.0.0.1", port: 9504 };
@@ -45,10 +46,6 @@ export function storeConfig(path: string, config: Pick<AgentConfig, "controllers
 }
 
 function readSettings(path: string): object {
-  try {
-    const settings: unknown = JSON.parse(readFileSync(path, "utf8"));
-    return typeof settings === "object" && settings !== null ? settings : {};
-  } catch {
-    return {};
-  }
+  const settings = orNull((): unknown => JSON.parse(readFileSync(path, "utf8")));
+  return typeof settings === "object" && settings !== null ? settings : {};
 }

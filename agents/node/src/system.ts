@@ -6,6 +6,7 @@ import { canonicalAddress, type LowDisk } from "@bulkhead/core/fleet";
 import type { FailedUpdate, InventoryReport, SystemFacts } from "@bulkhead/protocol";
 import type { RunCommand } from "@bulkhead/runtime";
 import { type OutdatedServers } from "./machine/outdated-servers.ts";
+import { textOf } from "./machine/system-files.ts";
 import { type DetectOptions, ServiceDetector } from "./policy/service-detector.ts";
 
 export interface SystemReader {
@@ -76,12 +77,7 @@ function updates({
 }
 
 function readMachineId(path: string): string {
-  let text = "";
-  try {
-    text = readFileSync(path, "utf8").trim();
-  } catch {
-    // Reported below, the same as an empty file.
-  }
+  const text = textOf(path).trim();
   if (!/^[0-9a-f]{32}$/.test(text))
     throw new Error(`${path} does not contain a machine ID. Run "systemd-machine-id-setup" and try again.`);
   return text;

@@ -5,6 +5,7 @@
 import { chmodSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { type Environment, proxyVariables } from "@bulkhead/net";
+import { orNull } from "../machine/system-files.ts";
 
 /** Returns true if the file changed. */
 export function saveProxySettings(file: string, environment: Environment): boolean {
@@ -13,7 +14,7 @@ export function saveProxySettings(file: string, environment: Environment): boole
     return value ? [`${name}=${value}`] : [];
   });
   if (lines.every((line) => line.startsWith("no_proxy="))) return false;
-  const present = readLines(file);
+  const present = orNull(() => readFileSync(file, "utf8").trimEnd().split("\n")) ?? [];
   const isOurs = new RegExp(`^\\s*(${proxyVariables.join("|")})\\s*=`, "i");
   const wanted = [...present.filter((line) => !isOurs.test(line)), ...lines];
   if (wanted.join("\n") === present.join("\n")) return false;
@@ -23,12 +24,4 @@ export function saveProxySettings(file: string, environment: Environment): boole
   chmodSync(`${file}.new`, 0o600);
   renameSync(`${file}.new`, file);
   return true;
-}
-
-function readLines(file: string): string[] {
-  try {
-    return readFileSync(file, "utf8").trimEnd().split("\n");
-  } catch {
-    return [];
-  }
 }

@@ -2,11 +2,12 @@
  * Removes everything that Bulkhead installed on this machine. A node that is still in a cluster is left untouched
  * unless the uninstall is forced, in which case it first leaves the cluster without involving a controller.
  */
-import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
 import { type Parsed, parsed, unreadable } from "@bulkhead/protocol";
 import { silentLogger, systemClock } from "@bulkhead/runtime";
+import { textOf } from "../machine/system-files.ts";
 import { removeNeedrestartSettings } from "../patch/needrestart.ts";
 import type { NodePaths } from "../paths.ts";
 import { createPolicyStore, latchOf, loadNodeState } from "../policy/policy-store.ts";
@@ -98,18 +99,10 @@ function installedPaths({ root }: NodePaths): string[] {
     at("run/bulkhead"),
     at("run/bulkhead-coreutils"),
     // A cluster that Bulkhead does not manage keeps running, and may use our resource agents.
-    ...(isNamedIn(at("var/lib/pacemaker/cib/cib.xml"), 'provider="bulkhead"')
+    ...(textOf(at("var/lib/pacemaker/cib/cib.xml")).includes('provider="bulkhead"')
       ? []
       : [at("usr/lib/ocf/resource.d/bulkhead")]),
   ];
-}
-
-function isNamedIn(file: string, text: string): boolean {
-  try {
-    return readFileSync(file, "utf8").includes(text);
-  } catch {
-    return false;
-  }
 }
 
 /** Ignores failures, because a partial installation may have no unit. Skips systemd under BULKHEAD_ROOT. */

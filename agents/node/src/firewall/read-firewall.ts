@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { type Firewall, readFirewalld, readNftables, readUfw, servicesIn } from "@bulkhead/core/firewall";
 import type { CommandOutput, RunCommand } from "@bulkhead/runtime";
+import { orNull } from "../machine/system-files.ts";
 
 /** Rule files of nftables.service. Red Hat's path comes first, because Red Hat also ships the other file. */
 const configurations = ["/etc/sysconfig/nftables.conf", "/etc/nftables.conf"];
@@ -56,11 +57,8 @@ async function externalInterface(run: RunCommand): Promise<string> {
 
 function configuration(): { path: string; text: string } | null {
   for (const path of configurations) {
-    try {
-      return { path, text: readFileSync(path, "utf8") };
-    } catch {
-      // This distribution uses another path.
-    }
+    const text = orNull(() => readFileSync(path, "utf8"));
+    if (text !== null) return { path, text };
   }
   return null;
 }

@@ -4,7 +4,8 @@ import { hostname } from "node:os";
 import { join, resolve } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
 import type { KeepalivedFacts } from "@bulkhead/core/wlbs";
-import { orNull, processes } from "../machine/processes.ts";
+import { processes } from "../machine/processes.ts";
+import { orNull, textOf } from "../machine/system-files.ts";
 
 const defaultUnit = "keepalived.service";
 const defaultFile = "/etc/keepalived/keepalived.conf";
@@ -14,8 +15,7 @@ const maxAddresses = 256;
 /** `root` is the file system root; `/` in production. Returns undefined if keepalived neither runs nor starts at boot. */
 export async function detectKeepalived(root: string): Promise<KeepalivedFacts | undefined> {
   const proc = join(root, "proc");
-  const read = (pid: string, file: string): string =>
-    orNull(() => readFileSync(join(proc, pid, file), "utf8")) ?? "";
+  const read = (pid: string, file: string): string => textOf(join(proc, pid, file));
   const daemons = (orNull(() => processes(proc)) ?? [])
     .filter(({ name, isIsolated }) => name === "keepalived" && !isIsolated())
     // Any user can give a process that name, but only root can manage addresses.

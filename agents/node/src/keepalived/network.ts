@@ -1,10 +1,9 @@
 /** Checks a virtual IP's state in the kernel and on the network during a switch. */
-import { readFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { canonicalAddress } from "@bulkhead/core/fleet";
 import type { KeepalivedInspection } from "@bulkhead/protocol";
 import { runCommand } from "@bulkhead/runtime";
-import { orNull } from "../machine/processes.ts";
+import { textOf } from "../machine/system-files.ts";
 
 /** Machines on the same segment answer within milliseconds. */
 const answerMs = 300;
@@ -30,15 +29,14 @@ export async function whoAnswers(
 
 /** Real servers of LVS hide the virtual IP with arp_ignore. Value 1 only hides addresses of other interfaces, and is harmless. */
 export function arpObstacle(nic: string): string | null {
-  const valueOf = (name: string): number =>
-    Number(orNull(() => readFileSync(`/proc/sys/net/ipv4/conf/${name}/arp_ignore`, "utf8")));
+  const valueOf = (name: string): number => Number(textOf(`/proc/sys/net/ipv4/conf/${name}/arp_ignore`));
   const value = Math.max(valueOf("all"), valueOf(nic));
   if (value !== 2 && value !== 8) return null;
   return `With arp_ignore ${value}, it would not answer ARP for a virtual IP. Set arp_ignore to 1 for all and ${nic}.`;
 }
 
 /** The addresses of the virtual servers in the text of /proc/net/ip_vs. */
-export function ipvsAddresses(text = orNull(() => readFileSync("/proc/net/ip_vs", "utf8")) ?? ""): string[] {
+export function ipvsAddresses(text = textOf("/proc/net/ip_vs")): string[] {
   return [...text.matchAll(/^(?:TCP|UDP|SCTP)\s+(?:([\dA-F]{8})|\[([\da-f:]+)\]):/gim)].flatMap(
     ([, ipv4, ipv6 = ""]) => canonicalAddress(ipv4 ? [...Buffer.from(ipv4, "hex")].join(".") : ipv6) ?? [],
   );

@@ -8,8 +8,7 @@ import { parsed, unreadable } from "@bulkhead/protocol";
 import { createStateFile, type StateFile } from "@bulkhead/runtime";
 import * as z from "zod";
 import { nodePaths } from "../paths.ts";
-import { orNull } from "./processes.ts";
-import { textOf } from "./system-files.ts";
+import { orNull, textOf } from "./system-files.ts";
 
 const outdatedRecord = z.object({
   processes: z.array(z.object({ pid: z.string(), startTime: z.string(), name: z.string() })),

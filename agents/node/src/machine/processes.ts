@@ -1,5 +1,6 @@
 /** Lists the processes of this machine, without kernel threads. */
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { readdirSync, statSync } from "node:fs";
+import { orNull, textOf } from "./system-files.ts";
 
 interface ProcessView {
   pid: string;
@@ -14,14 +15,14 @@ export function processes(procPath: string): ProcessView[] {
     .filter((entry) => /^\d+$/.test(entry) && !skipped.has(entry))
     .map((pid) => ({
       pid,
-      name: orNull(() => readFileSync(`${procPath}/${pid}/comm`, "utf8").trim()) ?? "",
+      name: textOf(`${procPath}/${pid}/comm`).trim(),
       isIsolated: () => isOtherNetwork(procPath, pid),
     }));
 }
 
 /** They are most of a server's processes. In a container, process 2 is an ordinary one. */
 function kernelThreads(procPath: string): Set<string> {
-  const read = (file: string): string => orNull(() => readFileSync(`${procPath}/2/${file}`, "utf8")) ?? "";
+  const read = (file: string): string => textOf(`${procPath}/2/${file}`);
   return new Set(read("stat").startsWith("2 (kthreadd) S 0 ") ? read("task/2/children").split(" ") : []);
 }
 
@@ -33,13 +34,4 @@ function isOtherNetwork(procPath: string, pid: string): boolean {
   const theirs = orNull(() => statSync(`${procPath}/${pid}/net/dev`).ino);
   const ours = orNull(() => statSync(`${procPath}/self/net/dev`).ino);
   return theirs !== null && ours !== null && theirs !== ours;
-}
-
-/** A process can exit while it is being read. */
-export function orNull<T>(read: () => T): T | null {
-  try {
-    return read();
-  } catch {
-    return null;
-  }
 }

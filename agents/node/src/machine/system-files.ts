@@ -2,22 +2,23 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
+/** Null if reading fails. For example, a process can exit while it is being read. */
+export function orNull<T>(read: () => T): T | null {
+  try {
+    return read();
+  } catch {
+    return null;
+  }
+}
+
 /** Empty if the file cannot be read. */
 export function textOf(file: string): string {
-  try {
-    return readFileSync(file, "utf8");
-  } catch {
-    return "";
-  }
+  return orNull(() => readFileSync(file, "utf8")) ?? "";
 }
 
 /** Empty if the directory cannot be read. */
 export function filesIn(directory: string): string[] {
-  try {
-    return readdirSync(directory);
-  } catch {
-    return [];
-  }
+  return orNull(() => readdirSync(directory)) ?? [];
 }
 
 export function osReleaseOf(root: string): string {

@@ -5,7 +5,8 @@
 import { lstatSync } from "node:fs";
 import type { Service } from "@bulkhead/core/fleet";
 import type { RunCommand } from "@bulkhead/runtime";
-import { orNull, processes } from "../machine/processes.ts";
+import { processes } from "../machine/processes.ts";
+import { orNull } from "../machine/system-files.ts";
 
 const mscsUnits = ["corosync", "pacemaker"];
 const mscsProcesses = new Set(["corosync", "pacemakerd"]);
