@@ -13,8 +13,9 @@ import {
   readPublicKey,
   unreadable,
 } from "@bulkhead/protocol";
-import { createStateFile, type StateFile } from "@bulkhead/runtime";
+import type { StateFile } from "@bulkhead/runtime";
 import * as z from "zod";
+import { schemaFile } from "../schema-file.ts";
 
 export interface Identity {
   node: string;
@@ -27,14 +28,6 @@ export interface Identity {
 }
 
 /** The format of the identity file. */
-interface StoredIdentity {
-  formatVersion: 1;
-  node: string;
-  signingKey: string;
-  sealingKey: string;
-  controllerKey: string;
-}
-
 const storedIdentity = z.object({
   formatVersion: z.literal(1),
   node: z.string().min(1),
@@ -43,11 +36,10 @@ const storedIdentity = z.object({
   controllerKey: z.string(),
 });
 
+type StoredIdentity = z.infer<typeof storedIdentity>;
+
 function identityLedger(path: string): StateFile<StoredIdentity> {
-  return createStateFile(path, (plain) => {
-    const outcome = storedIdentity.safeParse(plain);
-    return outcome.success ? parsed(outcome.data) : unreadable("not a valid identity");
-  });
+  return schemaFile(path, storedIdentity, "not a valid identity");
 }
 
 /** Reads and validates the identity. Error messages include the fix. */

@@ -1,7 +1,8 @@
 /** A machine's record of a switch, which survives agent restarts and reboots. */
-import { keepalivedFacts, parsed, unreadable } from "@bulkhead/protocol";
-import { createStateFile, type StateFile } from "@bulkhead/runtime";
+import { keepalivedFacts } from "@bulkhead/protocol";
+import type { StateFile } from "@bulkhead/runtime";
 import * as z from "zod";
+import { schemaFile } from "../schema-file.ts";
 
 const switchRecord = z.object({
   id: z.string(),
@@ -21,10 +22,7 @@ const switchRecord = z.object({
 export type SwitchRecord = z.infer<typeof switchRecord>;
 
 export function switchRecordFile(path: string): StateFile<SwitchRecord> {
-  return createStateFile(path, (plain) => {
-    const record = switchRecord.safeParse(plain).data;
-    return record ? parsed(record) : unreadable("unknown fields");
-  });
+  return schemaFile(path, switchRecord, "unknown fields");
 }
 
 /** Whether the record leaves keepalived stopped and disabled. */

@@ -4,10 +4,10 @@
  */
 import { readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
-import { parsed, unreadable } from "@bulkhead/protocol";
-import { createStateFile, type StateFile } from "@bulkhead/runtime";
+import type { StateFile } from "@bulkhead/runtime";
 import * as z from "zod";
 import { nodePaths } from "../paths.ts";
+import { schemaFile } from "../schema-file.ts";
 import { orNull, textOf } from "./system-files.ts";
 
 const outdatedRecord = z.object({
@@ -52,10 +52,7 @@ export function outdatedProcesses(root: string): string[] {
 
 /** In /run, so a reboot clears it. A boot ID would not do: in a container, the agent's sandbox sees another one. */
 function recordFile(root: string): StateFile<OutdatedRecord> {
-  return createStateFile(nodePaths(root).outdatedProcesses, (plain) => {
-    const { data } = outdatedRecord.safeParse(plain);
-    return data ? parsed(data) : unreadable("not a list of processes");
-  });
+  return schemaFile(nodePaths(root).outdatedProcesses, outdatedRecord, "not a list of processes");
 }
 
 /** Empty if the process has exited. */

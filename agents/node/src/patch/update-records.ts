@@ -10,10 +10,11 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { parsed, patchOutputBytesMax, unreadable } from "@bulkhead/protocol";
-import { createStateFile, type StateFile } from "@bulkhead/runtime";
+import { patchOutputBytesMax } from "@bulkhead/protocol";
+import type { StateFile } from "@bulkhead/runtime";
 import * as z from "zod";
 import { filesIn } from "../machine/system-files.ts";
+import { schemaFile } from "../schema-file.ts";
 
 const recordsKept = 10;
 /** A log that grows beyond this is cut to its last half. */
@@ -48,10 +49,7 @@ export class UpdateFiles {
 
   constructor(directory: string, id: string) {
     this.log = join(directory, `${id}.log`);
-    this.record = createStateFile(join(directory, `${id}.json`), (plain) => {
-      const { data } = updateRecord.safeParse(plain);
-      return data ? parsed(data) : unreadable("not an update record");
-    });
+    this.record = schemaFile(join(directory, `${id}.json`), updateRecord, "not an update record");
   }
 
   /** Throws if the log exists, so that only one process ever runs the update. */

@@ -5,21 +5,10 @@
  */
 import type { KeyObject } from "node:crypto";
 import type { OfferedPolicy, Wall } from "@bulkhead/core/fleet";
-import {
-  type BundleEnvelope,
-  parsed,
-  unreadable,
-  type VerifiedBundle,
-  verifyOfferedBundle,
-} from "@bulkhead/protocol";
-import { createStateFile, type StateFile } from "@bulkhead/runtime";
+import { type BundleEnvelope, type VerifiedBundle, verifyOfferedBundle } from "@bulkhead/protocol";
+import type { StateFile } from "@bulkhead/runtime";
 import * as z from "zod";
-
-export interface PolicyRecord {
-  formatVersion: 1;
-  applied: BundleEnvelope | null;
-  attempt: BundleEnvelope | null;
-}
+import { schemaFile } from "../schema-file.ts";
 
 const envelope = z.object({ payload: z.string(), signature: z.string(), keyId: z.string() });
 const policyRecord = z.object({
@@ -28,11 +17,10 @@ const policyRecord = z.object({
   attempt: envelope.nullable(),
 });
 
+export type PolicyRecord = z.infer<typeof policyRecord>;
+
 export function createPolicyStore(path: string): StateFile<PolicyRecord> {
-  return createStateFile(path, (plain) => {
-    const outcome = policyRecord.safeParse(plain);
-    return outcome.success ? parsed(outcome.data) : unreadable("not a valid policy record");
-  });
+  return schemaFile(path, policyRecord, "not a valid policy record");
 }
 
 export type OfferedBundle = VerifiedBundle<OfferedPolicy>;

@@ -1,15 +1,13 @@
 /** Records why the last agent update was rolled back, so that the restored agent can report it. */
-import { type FailedUpdate, parsed, unreadable } from "@bulkhead/protocol";
-import { createStateFile, type StateFile } from "@bulkhead/runtime";
+import type { FailedUpdate } from "@bulkhead/protocol";
+import type { StateFile } from "@bulkhead/runtime";
 import * as z from "zod";
+import { schemaFile } from "../schema-file.ts";
 
 const failedUpdate = z.object({ release: z.string(), problem: z.string() });
 
 export function failedUpdates(path: string): StateFile<FailedUpdate> {
-  return createStateFile(path, (plain) => {
-    const outcome = failedUpdate.safeParse(plain);
-    return outcome.success ? parsed(outcome.data) : unreadable("not a valid update record");
-  });
+  return schemaFile(path, failedUpdate, "not a valid update record");
 }
 
 /** Returns null if the last update succeeded or has since been installed. `release` is the running release. */
