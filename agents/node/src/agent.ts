@@ -43,7 +43,7 @@ import { detectKeepalived } from "./keepalived/detect.ts";
 import { KeepalivedSwitch } from "./keepalived/keepalived-switch.ts";
 import { ipvsAddresses } from "./keepalived/network.ts";
 import { switchRecordFile } from "./keepalived/switch-record.ts";
-import { type LinkSession, openLinkSession } from "./link-session.ts";
+import { LinkSession } from "./link-session.ts";
 import { policyObjects } from "./local-names.ts";
 import { answerLocal } from "./local-requests.ts";
 import { readLogs } from "./logs/read-logs.ts";
@@ -398,7 +398,7 @@ export class Agent {
     const { identity, clock, log, connect, environment, system } = this.#options;
     // The agent works without a machine ID, but the controller then cannot use it to detect a clone.
     const machineId = orNull(() => system.machineId()) ?? "none";
-    return openLinkSession({
+    return new LinkSession({
       identity,
       controllers: this.#controllers,
       environment,

@@ -4,7 +4,6 @@
  */
 
 import { errorText } from "@bulkhead/core/fleet";
-import type { ForeignPair } from "@bulkhead/core/mscs";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import type { CommandResult, CommandVerb, InventoryReport } from "@bulkhead/protocol";
 import type { ClusterInspector } from "./cluster-inspector.ts";
@@ -42,16 +41,14 @@ export function watchForeignCluster({
   /** An inventory run must not terminate the thread while a query, such as a validation, is in progress. */
   let pendingQueries = 0;
 
-  /** Best effort: a failed inspection must not fail the inventory. */
-  async function read(): Promise<ForeignPair | null> {
-    return (await inspector.readForeignPair().catch(() => null)) ?? null;
-  }
-
   return {
     async complete(inventory) {
       const isUnmanaged = !hasService() && inventory.servicesSeen.includes("mscs");
       if (!isUnmanaged && pendingQueries === 0) await inspector.end();
-      const foreignPair = isUnmanaged ? await read() : null;
+      // Best effort: a failed inspection must not fail the inventory.
+      const foreignPair = isUnmanaged
+        ? ((await inspector.readForeignPair().catch(() => null)) ?? null)
+        : null;
       isSeen = foreignPair !== null;
       return foreignPair === null ? inventory : { ...inventory, foreignPair };
     },

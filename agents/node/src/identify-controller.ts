@@ -17,10 +17,7 @@ export async function identifyController(
   identity: Identity,
   environment: Environment,
 ): Promise<ControllerIdentity> {
-  let resolve: (answer: ControllerIdentity) => void = () => undefined;
-  const answered = new Promise<ControllerIdentity>((settle) => {
-    resolve = settle;
-  });
+  const { promise: answered, resolve } = Promise.withResolvers<ControllerIdentity>();
   let hello: ReturnType<typeof newHello> | null = null;
   const options: LinkClientOptions = {
     urls: [linkUrl(controller)],

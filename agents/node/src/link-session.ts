@@ -56,17 +56,6 @@ export interface LinkSessionOptions {
   onFarewell(refusal: Refusal): void;
 }
 
-export interface LinkSession {
-  readonly isReady: boolean;
-  /** The controller address currently in use or being tried. */
-  readonly controller: string;
-  /** Sets the addresses for subsequent connection attempts. */
-  aim(controllers: readonly string[]): void;
-  /** Returns false, and discards the message, if there is no authenticated connection. */
-  send(frame: ToController): boolean;
-  close(): Promise<void>;
-}
-
 /** `https://host` becomes `wss://host/agent/link`. */
 export function linkUrl(controller: string): string {
   const url = new URL("/agent/link", controller);
@@ -83,17 +72,13 @@ export function newHello(identity: Identity, challenge: string) {
   return { hello, handshake };
 }
 
-export function openLinkSession(options: LinkSessionOptions): LinkSession {
-  return new Session(options);
-}
-
 type Stage =
   | { name: "closed" }
   | { name: "open" }
   | { name: "proving"; handshake: Handshake }
   | { name: "ready"; openOrder: CommandVerifier; reports: ReportShortener | null };
 
-class Session implements LinkSession {
+export class LinkSession {
   readonly #options: LinkSessionOptions;
   readonly #client: LinkClient;
   #controllers: readonly string[];
@@ -118,17 +103,22 @@ class Session implements LinkSession {
     return this.#stage.name === "ready";
   }
 
+  /** The controller address currently in use or being tried. */
   get controller(): string {
     const { url } = this.#client;
     return this.#controllers.find((controller) => linkUrl(controller) === url) ?? url;
   }
 
+  /** Sets the addresses for subsequent connection attempts. */
   aim(controllers: readonly string[]): void {
     this.#controllers = controllers;
     this.#client.setUrls(controllers.map(linkUrl));
   }
 
-  /** A message that cannot be made valid is logged and treated as sent, so that one bad report does not take the node offline. */
+  /**
+   * Returns false, and discards the message, if there is no authenticated connection. A message that cannot be made valid is logged and
+   * treated as sent, so that one bad report does not take the node offline.
+   */
   send(frame: ToController): boolean {
     if (this.#stage.name !== "ready") return false;
     const { log } = this.#options;

@@ -2,7 +2,7 @@
 import { errorText } from "@bulkhead/core/fleet";
 import { updateUnit } from "@bulkhead/core/patching/request";
 import type { CommandResult, PatchReport, SystemFacts } from "@bulkhead/protocol";
-import type { RunCommand } from "@bulkhead/runtime";
+import { createSerialQueue, type RunCommand } from "@bulkhead/runtime";
 import type { NodePaths } from "../paths.ts";
 import { updateCommands } from "./update-commands.ts";
 import { removeOldUpdates, UpdateFiles, updateIdPattern } from "./update-records.ts";
@@ -36,12 +36,9 @@ export function createPatchHandler(options: PatchOptions): PatchHandler {
     "patch.crash": crash,
   };
   // One at a time, or a status could see an update that is recorded but not started yet.
-  let queue: Promise<unknown> = Promise.resolve();
-  return (verb, args) => {
-    const result = queue.then(() => handlers[verb]?.(options, args) ?? refused(`Unknown command ${verb}.`));
-    queue = result.catch(() => {});
-    return result;
-  };
+  const queue = createSerialQueue();
+  return (verb, args) =>
+    queue.run(async () => handlers[verb]?.(options, args) ?? refused(`Unknown command ${verb}.`));
 }
 
 async function check({ paths, run }: PatchOptions, { update, script }: Args): Promise<CommandResult> {

@@ -14,20 +14,20 @@ const answerMs = 30_000;
 /** `setting` is the value of BULKHEAD_SHUTDOWN_DRAIN. Never rejects, so that the shutdown always continues. */
 export async function drainForShutdown(socket: string, setting: string | undefined): Promise<void> {
   const limitS = limitOf(setting?.trim() ?? "");
-  if (limitS === 0) return say("Not draining: BULKHEAD_SHUTDOWN_DRAIN is 0.");
+  if (limitS === 0) return writeLine("Not draining: BULKHEAD_SHUTDOWN_DRAIN is 0.");
   try {
     const request = { verb: "command", command: "wlbs.shutdown", args: {} };
     const { code, message } = (await requestLocalServer(socket, request, {
       timeoutMs: answerMs,
     })) as CommandResult;
-    say(message);
+    writeLine(message);
     if (code !== "ok") return;
   } catch (error) {
-    return say(`Not draining: the agent is not responding (${errorText(error)}).`);
+    return writeLine(`Not draining: the agent is not responding (${errorText(error)}).`);
   }
-  say(`Delaying the shutdown for up to ${limitS} s.`);
+  writeLine(`Delaying the shutdown for up to ${limitS} s.`);
   const { state } = await watchDrain(socket, { limitS });
-  say(
+  writeLine(
     state === "stopped" || state === "suspended"
       ? "This host has stopped. The shutdown continues."
       : "The drain did not finish. The shutdown continues and closes the remaining connections.",
@@ -38,10 +38,6 @@ function limitOf(setting: string): number {
   if (setting === "") return defaultLimitS;
   if (/^0[smh]?$/.test(setting)) return 0;
   const seconds = readSeconds(setting);
-  if (seconds === null) say(`Ignoring BULKHEAD_SHUTDOWN_DRAIN=${setting}. ${durationHint}`);
+  if (seconds === null) writeLine(`Ignoring BULKHEAD_SHUTDOWN_DRAIN=${setting}. ${durationHint}`);
   return Math.min(seconds ?? defaultLimitS, longestLimitS);
-}
-
-function say(text: string): void {
-  writeLine(text);
 }
