@@ -49,6 +49,11 @@ export type PacemakerActions = ReturnType<typeof createActions>;
 
 export function createActions(tools: ActionTools) {
   const { run, edit } = tools;
+  /** Sets a transient attribute of this node. Null removes it. */
+  async function publish(name: string, value: string | number | null): Promise<void> {
+    const change = value === null ? ["--delete"] : ["--update", String(value)];
+    await executeOk(run, ["attrd_updater", "--name", name, ...change]);
+  }
   return {
     /** Pins groups to nodes until the pins are removed or expire. */
     pin: (...pins: Pin[]) => edit((cib) => pins.reduce(withPin, cib)),
@@ -67,13 +72,7 @@ export function createActions(tools: ActionTools) {
     fail: (id: string, node: string) => simulateFailure(tools, id, node),
     /** Like `fail`, for a real failure that Pacemaker's checks on this node have missed. */
     async declareFailed(id: string, node: string, reason: string) {
-      await executeOk(run, [
-        "attrd_updater",
-        "--name",
-        declaredPrefix + id,
-        "--update",
-        `${Date.now()} ${escapeControls(reason).slice(0, 400)}`,
-      ]);
+      await publish(declaredPrefix + id, `${Date.now()} ${escapeControls(reason).slice(0, 400)}`);
       await simulateFailure(tools, id, node);
     },
     /**
@@ -99,26 +98,16 @@ export function createActions(tools: ActionTools) {
       await executeOk(run, ["crm_resource", "--refresh", "--resource", id, "--force"]);
     },
     /** Announces the latest CIB revision that this node's agent supports. */
-    async announceRevision(revision: number) {
-      await executeOk(run, ["attrd_updater", "--name", supportAttribute, "--update", String(revision)]);
-    },
+    announceRevision: (revision: number) => publish(supportAttribute, revision),
     /** Publishes that sbd runs on this node, or with null that it does not. */
-    async announceWatchdog(waitS: number | null) {
-      const change = waitS === null ? ["--delete"] : ["--update", String(waitS)];
-      await executeOk(run, ["attrd_updater", "--name", watchdogAttribute, ...change]);
-    },
-    async announceMinimumWait(waitS: number) {
-      await executeOk(run, ["attrd_updater", "--name", minimumWaitAttribute, "--update", String(waitS)]);
-    },
+    announceWatchdog: (waitS: number | null) => publish(watchdogAttribute, waitS),
+    announceMinimumWait: (waitS: number) => publish(minimumWaitAttribute, waitS),
     /** Writes all node attributes to the CIB, including the unchanged ones. */
     async rewriteAttributes() {
       await executeOk(run, ["attrd_updater", "--refresh"]);
     },
     /** Publishes that this node keeps retrying a resource. The attribute is dropped when the node leaves. */
-    async markRetried(id: string, isRetried: boolean) {
-      const change = isRetried ? ["--update", "1"] : ["--delete"];
-      await executeOk(run, ["attrd_updater", "--name", retryAttribute(id), ...change]);
-    },
+    markRetried: (id: string, isRetried: boolean) => publish(retryAttribute(id), isRetried ? 1 : null),
     /** Leaves a request for the resource agent on a node, which removes it when it acts. Null withdraws it. */
     request: (id: string, node: string, verb: string | null) => request(run, { id, node }, verb),
     isRequested: async (id: string, node: string) => (await reported(run, { id, node }, "request")) !== "",

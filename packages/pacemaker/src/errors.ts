@@ -1,20 +1,17 @@
 /** Errors from the Pacemaker and Corosync tools. Messages include a fix where there is one. */
-import { type Distribution, installCommand } from "@bulkhead/core/fleet";
+import { installCommand } from "@bulkhead/core/fleet";
 import { thisDistribution } from "./machine/this-distribution.ts";
 
 /** A program is not installed. */
 export class MissingToolError extends Error {
-  readonly command: string;
-
-  constructor(command: string, distribution: Distribution = thisDistribution()) {
+  constructor(command: string) {
     const need = command.includes("qnetd") ? "witness" : "pair";
     super(
       command === "systemctl"
         ? "systemctl was not found. Bulkhead starts Pacemaker and Corosync through systemd, so use a host that runs it"
-        : `${command} is not installed. Run: ${installCommand(distribution, [need])}`,
+        : `${command} is not installed. Run: ${installCommand(thisDistribution(), [need])}`,
     );
     this.name = "MissingToolError";
-    this.command = command;
   }
 }
 

@@ -5,13 +5,12 @@
 import { type CibModel, promotionScoreAttribute } from "@bulkhead/core/mscs";
 import { child, element, type XmlElement } from "../xml.ts";
 import { groupNameOf, groupParts, hasTwoPrimaries, isPromotable, isSameKind, metaOf } from "./group-parts.ts";
-import { recordedObjects, sectionItems } from "./sections.ts";
+import { haltedMarker, runtimeSetId } from "./runtime-state.ts";
+import { idOf, recordedObjects, sectionItems } from "./sections.ts";
 import { cibSections } from "./write.ts";
 
 /** Node attribute: "keep" while the node is paused and keeps its groups. */
 export const pauseAttribute = "bulkhead-pause";
-/** Marks a group that exceeded its failover limit. Bringing the group online removes it. */
-const haltedMarker = "bulkhead-halted";
 const pausePrefix = "bulkhead-run-pause-";
 /** ID prefix of pin constraints. */
 export const movePrefix = "bulkhead-run-move-";
@@ -133,7 +132,7 @@ export function withoutProbes(cib: XmlElement, rsc: string): XmlElement {
   const anyNode = element("expression", { id: `${id}-node`, attribute: "#uname", operation: "defined" });
   const rule = element("rule", { id: `${id}-rule`, score: "-INFINITY" }, [anyNode]);
   const ban = element("rsc_location", { id, rsc, "resource-discovery": "never" }, [rule]);
-  return withItems(cib, "constraints", (items) => [...items.filter((item) => idOf(item) !== id), ban]);
+  return withConstraints(cib, [ban]);
 }
 
 /**
@@ -183,7 +182,11 @@ export function withNodeAttribute(
   pair: { name: string; value: string | null },
 ): XmlElement {
   return withItems(cib, "nodes", (items) =>
-    items.map((item) => (item.attributes["uname"] === node ? withAttribute(item, pair) : item)),
+    items.map((item) => {
+      if (item.attributes["uname"] !== node) return item;
+      const target = element("instance_attributes", { id: `nodes-${idOf(item)}` });
+      return { ...item, children: withPair(item.children, target, pair) };
+    }),
   );
 }
 
@@ -226,31 +229,22 @@ export function withoutBans(cib: XmlElement, node: string): XmlElement {
 
 /** Sets a cluster property, replacing it in any property set. A null value removes it. */
 export function withProperty(cib: XmlElement, name: string, value: string | null): XmlElement {
-  const setId = "cib-bootstrap-options";
-  return withItems(cib, "crm_config", (sets) => {
-    const free = sets.map((set) => ({ ...set, children: set.children.filter(isNot(name)) }));
-    if (value === null) return free;
-    const pair = element("nvpair", { id: `${setId}-${name}`, name, value });
-    const exists = free.some((set) => idOf(set) === setId);
-    const complete = exists ? free : [...free, element("cluster_property_set", { id: setId })];
-    return complete.map((set) => (idOf(set) === setId ? { ...set, children: [...set.children, pair] } : set));
-  });
+  const target = element("cluster_property_set", { id: "cib-bootstrap-options" });
+  return withItems(cib, "crm_config", (sets) => withPair(sets, target, { name, value }));
 }
 
-function withAttribute(
-  node: XmlElement,
+/** Removes the name from all sets. Unless the value is null, adds the pair to `target`, which is appended if it is missing. */
+function withPair(
+  sets: readonly XmlElement[],
+  target: XmlElement,
   { name, value }: { name: string; value: string | null },
-): XmlElement {
-  const setId = `nodes-${idOf(node)}`;
-  const free = node.children.map((set) => ({ ...set, children: set.children.filter(isNot(name)) }));
-  if (value === null) return { ...node, children: free };
+): XmlElement[] {
+  const setId = idOf(target);
+  const free = sets.map((set) => ({ ...set, children: set.children.filter(isNot(name)) }));
+  if (value === null) return free;
   const pair = element("nvpair", { id: `${setId}-${name}`, name, value });
-  const exists = free.some((set) => idOf(set) === setId);
-  const sets = exists ? free : [...free, element("instance_attributes", { id: setId })];
-  return {
-    ...node,
-    children: sets.map((set) => (idOf(set) === setId ? { ...set, children: [...set.children, pair] } : set)),
-  };
+  const complete = free.some((set) => idOf(set) === setId) ? free : [...free, target];
+  return complete.map((set) => (idOf(set) === setId ? { ...set, children: [...set.children, pair] } : set));
 }
 
 function withoutMeta(item: XmlElement, names: readonly string[]): XmlElement {
@@ -271,11 +265,6 @@ function withRuntimeAttribute(item: XmlElement, name: string, value: string): Xm
     ? item.children.map((set) => (idOf(set) === setId ? { ...set, children: [...set.children, pair] } : set))
     : [element("meta_attributes", { id: setId }, [pair]), ...item.children];
   return { ...item, children };
-}
-
-/** ID of the attribute set that `crm_resource --meta` creates and reads. */
-function runtimeSetId(item: XmlElement): string {
-  return `${idOf(item)}-meta_attributes`;
 }
 
 /** Changes the items of one section of the configuration. */
@@ -299,10 +288,6 @@ function isBan(item: XmlElement, node: string): boolean {
 
 function isNot(name: string): (pair: XmlElement) => boolean {
   return (pair) => pair.attributes["name"] !== name;
-}
-
-function idOf(item: XmlElement): string {
-  return item.attributes["id"] ?? "";
 }
 
 /** Formats a timestamp the way Pacemaker does, with one-second resolution. */

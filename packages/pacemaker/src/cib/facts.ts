@@ -5,15 +5,13 @@ import type { CrmMonFailure, Trials } from "@bulkhead/core/mscs";
 import { child, childrenNamed, parseXml, type XmlElement } from "../xml.ts";
 import { movePrefix } from "./edit.ts";
 import { readFailedProbes } from "./failed-probes.ts";
-import { groupNameOf, hasTwoPrimaries, metaOf } from "./group-parts.ts";
+import { groupNameOf, hasTwoPrimaries, metaOf, valueOf } from "./group-parts.ts";
 import { epochOf } from "./inspect.ts";
+import { haltedMarker } from "./runtime-state.ts";
+import { idOf, sectionItems } from "./sections.ts";
+import { primitivesIn } from "./unsupported-resources.ts";
 import { isHeld, trialsOf } from "./upgrade.ts";
 import { reliesOnWatchdog } from "./watchdog.ts";
-
-/**
- * Meta attribute of a group that was halted by its failover limit. The value is the time in epoch seconds.
- */
-const haltedMeta = "bulkhead-halted";
 
 export interface CibFacts {
   /** `admin_epoch.epoch.num_updates`, or null if the CIB could not be read. */
@@ -65,19 +63,19 @@ export function readCibFacts(cib: XmlElement): CibFacts {
   const resources = child(child(cib, "configuration"), "resources");
   const trials = trialsOf(cib);
   const clones = childrenNamed(resources, "clone");
-  const cloneGroups = Object.fromEntries(
-    clones.map((item) => [item.attributes["id"] ?? "", groupNameOf(item)]),
-  );
-  const dualPrimaries = clones.filter(hasTwoPrimaries).map(({ attributes }) => attributes["id"] ?? "");
+  const cloneGroups = Object.fromEntries(clones.map((item) => [idOf(item), groupNameOf(item)]));
+  const dualPrimaries = clones.filter(hasTwoPrimaries).map(idOf);
   return {
     epoch: epochOf(cib),
-    halted: (resources?.children ?? []).filter((item) => metaOf(item, haltedMeta) !== null).map(groupNameOf),
+    halted: (resources?.children ?? [])
+      .filter((item) => metaOf(item, haltedMarker) !== null)
+      .map(groupNameOf),
     pinned: childrenNamed(child(child(cib, "configuration"), "constraints"), "rsc_location")
       .filter(({ attributes }) => attributes["id"]?.startsWith(movePrefix) === true)
       .map(({ attributes: { rsc = "" } }) => getOwn(cloneGroups, rsc) ?? rsc),
     fenceTargets: Object.fromEntries(childrenNamed(resources, "primitive").flatMap(fenceTarget)),
     ...(reliesOnWatchdog(cib) ? { hasWatchdog: true } : {}),
-    floating: everyPrimitive(resources).flatMap(floatingAddress),
+    floating: sectionItems(cib, "resources").flatMap(primitivesIn).flatMap(floatingAddress),
     ...(trials.isolated.length + trials.essential.length === 0 ? {} : { trials }),
     ...(clones.length === 0 ? {} : { cloneGroups, dualPrimaries }),
     ...(isHeld(cib) ? { isHeld: true } : {}),
@@ -96,21 +94,8 @@ function floatingAddress(primitive: XmlElement): string[] {
   });
 }
 
-/** Includes primitives nested in groups, clones and bundles. */
-function everyPrimitive(owner: XmlElement | undefined): XmlElement[] {
-  return (owner?.children ?? []).flatMap((item) =>
-    item.name === "primitive" ? [item] : everyPrimitive(item),
-  );
-}
-
 function fenceTarget(primitive: XmlElement): [string, string][] {
   if (primitive.attributes["class"] !== "stonith") return [];
   const hosts = valueOf(primitive, "instance_attributes", "pcmk_host_list")?.split(/[\s,]+/) ?? [];
   return hosts.length === 1 ? [[primitive.attributes["id"] ?? "", hosts[0] ?? ""]] : [];
-}
-
-/** Looks up `name` in all attribute sets of the given kind. */
-function valueOf(owner: XmlElement, kind: string, name: string): string | null {
-  const pairs = childrenNamed(owner, kind).flatMap((set) => childrenNamed(set, "nvpair"));
-  return pairs.find((pair) => pair.attributes["name"] === name)?.attributes["value"] ?? null;
 }

@@ -29,7 +29,11 @@ export function isSameKind(a: XmlElement, b: XmlElement | undefined): boolean {
   return a.name === b?.name && isPromotable(a) === isPromotable(b) && groupNameOf(a) === groupNameOf(b);
 }
 
-export function metaOf(item: XmlElement, name: string): string | null {
-  const pairs = childrenNamed(item, "meta_attributes").flatMap((set) => childrenNamed(set, "nvpair"));
+export const metaOf = (item: XmlElement, name: string): string | null =>
+  valueOf(item, "meta_attributes", name);
+
+/** Looks up `name` in all attribute sets of the given kind. */
+export function valueOf(item: XmlElement, kind: string, name: string): string | null {
+  const pairs = childrenNamed(item, kind).flatMap((set) => childrenNamed(set, "nvpair"));
   return pairs.find((pair) => pair.attributes["name"] === name)?.attributes["value"] ?? null;
 }

@@ -28,7 +28,7 @@ import { withLayoutOf } from "./restructure.ts";
 import { keepRuntimeState } from "./runtime-state.ts";
 import { descendants, idOf, recordedObjects, sectionItems, withSection } from "./sections.ts";
 import { primitivesIn } from "./unsupported-resources.ts";
-import { type CibSections, cibSections, createdProperty, objectsProperty } from "./write.ts";
+import { type CibSections, cibSections, createdProperty, nvpairs, objectsProperty } from "./write.ts";
 
 /** The live CIB, in the layout of the model, and the elements that the model owns in it. */
 interface CibTarget {
@@ -83,11 +83,8 @@ export function inLiveOrder(resources: readonly XmlElement[], live: XmlElement):
 }
 
 function withRecords(set: XmlElement, records: Record<string, string>): XmlElement {
-  const pairs = Object.entries(records).map(([name, value]) =>
-    element("nvpair", { id: `${idOf(set)}-${name}`, name, value }),
-  );
   const others = set.children.filter(({ attributes }) => !Object.hasOwn(records, attributes["name"] ?? ""));
-  return { ...set, children: [...others, ...pairs] };
+  return { ...set, children: [...others, ...nvpairs(idOf(set), records)] };
 }
 
 type Source = ReturnType<typeof sourceOf>;

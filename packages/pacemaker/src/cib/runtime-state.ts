@@ -13,7 +13,10 @@ import { metaOf } from "./group-parts.ts";
  */
 export const runtimePrefix = "bulkhead-run-";
 
-const runtimeAttributes: readonly string[] = ["target-role", "is-managed", "maintenance", "bulkhead-halted"];
+/** Marks a group that exceeded its failover limit, with the time in epoch seconds. Bringing the group online removes it. */
+export const haltedMarker = "bulkhead-halted";
+
+const runtimeAttributes: readonly string[] = ["target-role", "is-managed", "maintenance", haltedMarker];
 
 /** Strips the runtime state from an element and its members. */
 export function withoutRuntimeState(item: XmlElement): XmlElement {
@@ -39,7 +42,7 @@ export function keepRuntimeState(live: XmlElement, item: XmlElement): XmlElement
 
 /** Gives a new part of a group the runtime state that all its other parts have, such as offline. */
 export function withGroupState([first, ...others]: readonly XmlElement[], item: XmlElement): XmlElement {
-  const set = setId(item.attributes["id"] ?? "");
+  const set = runtimeSetId(item);
   const shared = (first ? runtimePairsOf(first) : [])
     .map(({ attributes: { name = "", value = "" } }) => ({ id: `${set}-${name}`, name, value }))
     .filter(({ name, value }) => others.every((other) => metaOf(other, name) === value));
@@ -61,22 +64,21 @@ export function withInitialState(model: CibModel): (item: XmlElement) => XmlElem
     [...model.groups, ...(model.clones ?? [])].filter((item) => item.startsOffline).map(({ id }) => id),
   );
   return (item) => {
-    const id = item.attributes["id"] ?? "";
-    if (!offline.has(id)) return item;
-    const pair = { id: `${setId(id)}-target-role`, name: "target-role", value: "Stopped" };
+    if (!offline.has(item.attributes["id"] ?? "")) return item;
+    const pair = { id: `${runtimeSetId(item)}-target-role`, name: "target-role", value: "Stopped" };
     return withRuntimeSet(item, [element("nvpair", pair)]);
   };
 }
 
 /** ID of the attribute set that `crm_resource --meta` creates and reads. */
-function setId(id: string): string {
-  return `${id}-meta_attributes`;
+export function runtimeSetId(item: XmlElement): string {
+  return `${item.attributes["id"] ?? ""}-meta_attributes`;
 }
 
 /** The set goes first, because the schema requires a group's attribute sets to precede its members. */
 function withRuntimeSet(item: XmlElement, runtimePairs: XmlElement[]): XmlElement {
   if (runtimePairs.length === 0) return item;
-  const set = element("meta_attributes", { id: setId(item.attributes["id"] ?? "") }, runtimePairs);
+  const set = element("meta_attributes", { id: runtimeSetId(item) }, runtimePairs);
   return { ...item, children: [set, ...item.children] };
 }
 

@@ -2,6 +2,7 @@
 import { getOwn, nameProblem, suggestName } from "@bulkhead/core/fleet";
 import type { AdoptionFindings, AdoptionItem } from "@bulkhead/core/mscs";
 import { XMLValidator } from "fast-xml-parser";
+import { defaultTokenMs } from "../corosync/read-conf.ts";
 import { child, element, parseXml, type XmlElement } from "../xml.ts";
 import { adoptCib } from "./adopt-cib.ts";
 import { valuesIn } from "./attribute-sets.ts";
@@ -9,9 +10,6 @@ import { descendants, sectionItems } from "./sections.ts";
 
 const howToExport =
   'On a node of the cluster, run "cibadmin --query > cib.xml" or "pcs cluster cib > cib.xml", and import that file.';
-
-/** Corosync's default. */
-const usualTokenMs = 3000;
 
 export interface SavedCibFindings extends AdoptionFindings {
   /** The values that the file lacks, and their substitutes in the fleet file. */
@@ -35,7 +33,7 @@ export function adoptSavedCib(text: string, name?: string): SavedCibFindings {
     nodes,
     networks: [],
     witness: null,
-    tokenMs: usualTokenMs,
+    tokenMs: defaultTokenMs,
     enrolledAs,
   });
   const unknown = [
@@ -48,7 +46,7 @@ export function adoptSavedCib(text: string, name?: string): SavedCibFindings {
     },
     {
       object: "tokenMs",
-      text: `Assumed to be Corosync's default of ${usualTokenMs}. See totem.token in corosync.conf.`,
+      text: `Assumed to be Corosync's default of ${defaultTokenMs}. See totem.token in corosync.conf.`,
     },
     { object: "networks", text: "Left out. The heartbeat links are in corosync.conf." },
     {

@@ -19,6 +19,7 @@ import { isAsWritten } from "./inspect.ts";
 import { targetOf } from "./kept-settings.ts";
 import { mergeCib, ownedElements, recordedObjects, recordedProperty, sectionItems } from "./merge.ts";
 import { runtimePrefix } from "./runtime-state.ts";
+import { idOf } from "./sections.ts";
 
 /** Transient node attribute: the latest revision that the node's agent supports. */
 export const supportAttribute = "bulkhead-supports";
@@ -134,9 +135,7 @@ function withChanges(
 }
 
 function memberOrder(group: XmlElement): string {
-  return childrenNamed(group, "primitive")
-    .map(({ attributes }) => attributes["id"])
-    .join();
+  return childrenNamed(group, "primitive").map(idOf).join();
 }
 
 /** Sorts the members as in `model`. They go last, because the schema requires that. */

@@ -107,7 +107,7 @@ export function newCib(model: CibModel, defaults: readonly XmlElement[] = []): s
   );
 }
 
-function nvpairs(setId: string, values: Record<string, string>): XmlElement[] {
+export function nvpairs(setId: string, values: Record<string, string>): XmlElement[] {
   return Object.entries(values).map(([name, value]) =>
     element("nvpair", { id: `${setId}-${name}`, name, value }),
   );

@@ -12,7 +12,7 @@ export interface CorosyncSettings {
 }
 
 /** Corosync's default since 3.1. */
-const defaultTokenMs = 3000;
+export const defaultTokenMs = 3000;
 
 /**
  * Returns null for a file that Bulkhead wrote, and for the package's example, whose only node is on loopback.

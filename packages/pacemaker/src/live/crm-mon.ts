@@ -154,7 +154,7 @@ function withClones(
 }
 
 /** Pacemaker numbers the instances of some clones, as in `db:0`. */
-function withoutInstance(id = ""): string {
+export function withoutInstance(id = ""): string {
   return id.replace(/:\d+$/, "");
 }
 

@@ -22,12 +22,6 @@ function plainTime(text: string): number | null {
   const found = /^\w{3} (\w{3})\s+(\d{1,2}) (\d\d):(\d\d):(\d\d) (\d{4})$/.exec(text.trim());
   const month = months.indexOf(found?.[1] ?? "");
   if (found === null || month < 0) return null;
-  const [day, hour, minute, second, year] = found.slice(2).map(Number) as [
-    number,
-    number,
-    number,
-    number,
-    number,
-  ];
+  const [day, hour, minute, second, year = 0] = found.slice(2).map(Number);
   return Date.UTC(year, month, day, hour, minute, second);
 }

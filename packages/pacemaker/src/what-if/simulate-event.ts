@@ -127,12 +127,7 @@ export function withPromotionScores(
 function withUnseen(cib: XmlElement, { state, membership }: EventInput): XmlElement {
   const unseen = membership.lost.filter((node) => !isUp(state, node));
   const isSeen = (item: XmlElement) => !unseen.includes(item.attributes["uname"] ?? "");
-  return {
-    ...cib,
-    children: cib.children.map((item) =>
-      item.name === "status" ? { ...item, children: item.children.filter(isSeen) } : item,
-    ),
-  };
+  return withStatus(cib, (states) => states.filter(isSeen));
 }
 
 /**
@@ -195,10 +190,12 @@ function mapStatus(
   change: (item: XmlElement) => XmlElement,
 ): XmlElement {
   const inStatus = (item: XmlElement) => (item.attributes["uname"] === node ? change(item) : item);
-  return {
-    ...cib,
-    children: cib.children.map((item) =>
-      item.name === "status" ? { ...item, children: item.children.map(inStatus) } : item,
-    ),
-  };
+  return withStatus(cib, (states) => states.map(inStatus));
+}
+
+function withStatus(cib: XmlElement, change: (states: XmlElement[]) => XmlElement[]): XmlElement {
+  const children = cib.children.map((item) =>
+    item.name === "status" ? { ...item, children: change(item.children) } : item,
+  );
+  return { ...cib, children };
 }

@@ -1,5 +1,6 @@
 /** Parses crm_simulate output: the transition graph as steps, and the resulting resource placement. */
 import type { PredictedStep } from "@bulkhead/core/mscs";
+import { withoutInstance } from "../live/crm-mon.ts";
 import { child, childrenNamed, type XmlElement } from "../xml.ts";
 
 interface Action {
@@ -62,9 +63,6 @@ function stepOf(
   const object = nameOf(withoutInstance(child(item, "primitive")?.attributes["id"] ?? ""));
   return object === null ? null : { action, object, node };
 }
-
-/** Pacemaker numbers the instances of a clone that have not run yet. */
-const withoutInstance = (id: string): string => id.replace(/:\d+$/, "");
 
 /** Maps each CIB ID to the nodes where the resource serves: it is healthy, and not just a replica. */
 export function runningFrom(status: XmlElement | undefined): Map<string, string[]> {
