@@ -108,8 +108,8 @@ function recordFromJson(row: string): StoredRecord | null {
 function recordFromCsv(row: string): StoredRecord | null {
   const cells = parseCsvRow(row);
   if (cells?.length !== columnCount || cells[0] !== "event") return null;
-  const [, seq, at, kind, id, name, action, objectKind, objectName, outcome, detail, prevHash, hash] =
-    cells as Cells;
+  const [, seq, at = "", kind, id, name, action, objectKind, objectName, outcome] = cells;
+  const [detail = "", prevHash = "", hash = ""] = cells.slice(-3);
   const parsedDetail = parseJson(detail);
   if (!isObject(parsedDetail)) return null;
   const event = {
@@ -122,22 +122,6 @@ function recordFromCsv(row: string): StoredRecord | null {
   };
   return { seq: Number(seq), prevHash, hash, body: serializeEvent(event as AuditEvent) };
 }
-
-type Cells = [
-  string,
-  string,
-  string,
-  string,
-  string,
-  string,
-  string,
-  string,
-  string,
-  string,
-  string,
-  string,
-  string,
-];
 
 function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null;
