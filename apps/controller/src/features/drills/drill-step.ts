@@ -31,7 +31,12 @@ export async function runDrillStep(options: DrillStepOptions, machineStep: Machi
   const sampler = new ClientSampler(options, step.name, measurements);
   if (progress) sampler.start(progress.served);
   const work = drillWork(options, machineStep, sampler);
-  const result = await runMachine(options, machineStep, work).finally(() => sampler.stop());
+  let result: StepResult;
+  try {
+    result = await runMachine(options, machineStep, work);
+  } finally {
+    await sampler.stop();
+  }
   return {
     ...result,
     data: { ...((result.data ?? step.data) as object), measurements: sampler.measurements },
