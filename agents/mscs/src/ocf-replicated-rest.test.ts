@@ -1,6 +1,6 @@
 /** The checks of an idle replicated pair, with real servers, the real witness and the agent's watcher. Every test begins at rest. */
 import type { ChildProcess } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
@@ -168,6 +168,13 @@ END`;
     await rest();
     const timer = readFileSync(`${nodes.home}/1/run/bulkhead-sql.db.symptom-stall`, "utf8");
     expect(timer).toMatch(/^\d+ $/m);
+  });
+
+  it("rests although version 0.4 has left a primary's timer on the replica", async () => {
+    writeFileSync(`${nodes.home}/2/run/bulkhead-sql.db.d/value-waiter`, "4711\n");
+    nodes.second.request("check");
+    await attribute("second", "request").toBe("");
+    await rest();
   });
 
   it("keeps renewing the lease if its nft hangs", async () => {

@@ -21,11 +21,12 @@ forget() {
   [ $# = 0 ] || rm -f "$@"
 }
 
-# lasts NAME HUNDREDTHS VALUE: succeeds once every check has had this value for that long. An empty one never lasts.
+# lasts NAME HUNDREDTHS VALUE: succeeds once every check has had this value for that long. An empty one never lasts,
+# and any other sets $is_timing.
 lasts() {
   recall previous "value-$1"
   [ "$previous" = "$3" ] || { forget "since-$1"; printf '%s\n' "$3" >"$state/value-$1"; }
-  [ -n "$3" ] && has_lasted "$1" "$2"
+  [ -n "$3" ] && is_timing=yes && has_lasted "$1" "$2"
 }
 
 # is_due NAME HUNDREDTHS: succeeds at once, and then at that interval.

@@ -49,7 +49,7 @@ note_check() {
 
 # Only the next full check can find that a suspicion has ended, or that it has lasted.
 is_any_timer_running() {
-  for timer in "$state"/value-*; do ! recall timed "${timer##*/}" || [ -z "$timed" ] || return 0; done
+  [ -z "$is_timing" ] || return 0
   [ ! -s "$symptoms-stall" ] || { read -r _ timed <"$symptoms-stall" && [ -n "$timed" ] && return 0; }
   [ -e "$state/since-role" ]
 }
