@@ -1,4 +1,4 @@
-/** What a drill's step reports, besides the messages that it shares with a patch run. */
+/** The messages of a drill's step, besides those that it shares with a patch run. */
 import {
   defineMessages,
   formatList,

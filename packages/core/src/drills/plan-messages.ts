@@ -1,4 +1,4 @@
-/** What the preview of a drill says: why it is refused, what clients should notice, and its risks. */
+/** The messages in a drill's preview: refusals, effects on clients, and risks. */
 import { type Cure, cureBy, showProblems } from "../fixes/fix.ts";
 import { createRefusal, defineMessages, formatList, type Message, render } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";

@@ -1,4 +1,4 @@
-/** What a patch run or drill reports about one machine: its status, its notes, and why it halts. */
+/** The messages about one machine in a patch run or drill: its status, notes and reasons to halt. */
 import { defineMessages, type Message, type RefusalText, render, serviceList } from "../fleet/index.ts";
 import { duration, plural } from "../format/format.ts";
 import { type Service, serviceSentence } from "../services/index.ts";

@@ -26,7 +26,7 @@ export function selectMachines<T extends Pick<ReviewedMachine, "name" | "cluster
   return [...selected];
 }
 
-/** What has changed about the machine since the admin reviewed it. Null if nothing has. */
+/** The change to the machine since the admin reviewed it, or null if there is none. */
 export function changeSince(
   reviewed: Omit<ReviewedMachine, "name">,
   machine: ReviewedMachine,

@@ -11,7 +11,7 @@ import { createRefusal, type Objects } from "../fleet/refusals/create.ts";
 
 export type { Objects };
 
-/** What a check returns: the code and arguments of a refusal or warning. */
+/** A check's result: the code and arguments of a refusal or warning. */
 export type RefusalMessage = Message<Refusal>;
 
 /** Creates a refusal that blocks the plan. */

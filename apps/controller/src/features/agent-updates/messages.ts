@@ -1,4 +1,4 @@
-/** What an agent update reports about its nodes and its result. */
+/** The messages about an agent update's nodes and result. */
 import { defineMessages, formatList } from "@bulkhead/core/fleet";
 
 export const say = defineMessages({

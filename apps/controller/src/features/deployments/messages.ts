@@ -1,4 +1,4 @@
-/** What a deployment reports about its progress and result. */
+/** The messages about a deployment's progress and result. */
 import {
   defineMessages,
   formatList,
@@ -14,7 +14,7 @@ import { jobLabel, type LockHolder } from "../jobs/job-kind.ts";
 import type { BundleResult } from "../nodes/links/hub.ts";
 import type { Restoration } from "./rollout-job.ts";
 
-/** What a lane can wait for. */
+/** A condition that a lane waits for. */
 export type Goal = keyof typeof goals;
 
 const goals = {

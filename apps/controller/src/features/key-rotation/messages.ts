@@ -1,4 +1,4 @@
-/** What a key rotation reports, and why it is refused. */
+/** The status messages and refusals of a key rotation. */
 import { createRefusal, defineMessages, formatList, type Objects, type Refusal } from "@bulkhead/core/fleet";
 import { asCure, heldFix } from "@bulkhead/core/problems";
 import { jobLabel, type LockHolder } from "../jobs/job-kind.ts";

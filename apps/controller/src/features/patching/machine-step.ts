@@ -58,7 +58,7 @@ export interface MachineWork {
 /** For deadlines, and for what only a query shows, such as the end of an update. */
 const pollMs = 1_000;
 
-/** What each running step is waiting for. */
+/** The current status of each running step. */
 const statuses = new WeakMap<JobStepRow, StepStatus>();
 
 export function machineStatus({ job, step }: MachineStep, now: number): StepStatus | null {
@@ -177,7 +177,7 @@ async function resultOf(
   return { state, message: paragraph(message, ...more), data: { ...data, isLeftOut, interruptions } };
 }
 
-/** What the step has cost the clients of its machine's services, and of the services that use those. */
+/** The step's interruptions of its machine's services, and of the services that use those. */
 async function interruptionsOf(options: MachineStepOptions, step: JobStepRow, { within }: RunInput) {
   const { progress, takenAt = step.startedAt } = dataOf(step);
   if (!progress || takenAt === null) return [];

@@ -1,4 +1,4 @@
-/** What the controller adds to core's messages about patch runs and drills. */
+/** The controller's own messages about patch runs and drills. Core has the others. */
 import type { PatchControl } from "@bulkhead/api";
 import { createRefusal, defineMessages, type Message, refusalLine, render } from "@bulkhead/core/fleet";
 import { type Machine, returnCommand } from "@bulkhead/core/patching";

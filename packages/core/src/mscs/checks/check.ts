@@ -1,4 +1,4 @@
-/** What a check of a pair reads and finds. It returns messages from a catalog in its own file. */
+/** The inputs and results of a pair's check. It returns messages from a catalog in its own file. */
 
 import type { Repair, WrittenFix } from "../../fixes/fix.ts";
 import { type Message, render } from "../../fleet/index.ts";

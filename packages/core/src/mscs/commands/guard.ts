@@ -80,7 +80,7 @@ export function refusePairCommand(context: CommandContext): Refusal | null {
   return null;
 }
 
-/** What the admin must confirm, or null if nothing needs confirmation now. */
+/** The consequence that the admin must confirm, or null if there is none now. */
 export function pairCommandConsequence(context: ConsequenceContext): string | null {
   const consequence = rulesOf(context.order).consequence?.(context);
   return consequence ? render(consequence) : null;

@@ -35,7 +35,7 @@ export function renderProgress(progress: CommandProgress<Message | string>): Com
 
 type Target = GroupView | ResourceView;
 
-/** What a command waits for. Only a move has `to`. */
+/** The state that a command waits for. Only a move has `to`. */
 interface Goal {
   name: string;
   wanted: "online" | "offline";
