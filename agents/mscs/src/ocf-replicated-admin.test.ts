@@ -128,6 +128,15 @@ describe.skipIf(!canRunNodes)(
       await synchronous();
     });
 
+    it("checks and promotes a replica although transactions are serializable, which it cannot run", async () => {
+      await configure("default_transaction_isolation = serializable");
+      await expect.poll(() => sql(replica, "SELECT 1")).toContain("cannot use serializable mode");
+      expect(await replica.call("monitor")).toEqual({ code: 0, output: "" });
+      await switchOver();
+      await synchronous();
+      await configure("default_transaction_isolation = 'read committed'");
+    });
+
     it("rewinds despite a short statement_timeout and a read-only file", async () => {
       await configure("statement_timeout = 1");
       await onBoth("echo key >data/old.key; chmod 400 data/old.key");

@@ -61,7 +61,8 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL at rest", { timeout: 120_00
     await onPrimary(`ip addr add ${address}/24 dev eth0
       mkdir ${nodes.home}/1/run; echo eth0 >${nodes.home}/1/run/bulkhead-address-${address}`);
     await sh(`cd ${nodes.home}; install -o postgres -m 600 keys/data.crt 1/data/server.crt
-      install -o postgres -m 600 keys/data.key 1/data/server.key; echo 'ssl = on' >>1/data/postgresql.conf`);
+      install -o postgres -m 600 keys/data.key 1/data/server.key; printf '%s\\n' 'ssl = on' \\
+      'shared_preload_libraries = pg_stat_statements' 'log_statement = all' >>1/data/postgresql.conf`);
     for (const side of sides) {
       nodes[side].configure("tls_ca_file", `${nodes.home}/keys/ca.crt`);
       nodes[side].configure("tls_name", "data");
@@ -138,6 +139,26 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL at rest", { timeout: 120_00
     await witness.kill();
     for (const side of sides) await attribute(side, "witness").toBe("silent");
     await witness.start();
+  });
+
+  it("stays out of the statement log and of pg_stat_statements", { tags: "long" }, async () => {
+    expect(await sql("first", "CREATE EXTENSION pg_stat_statements", "template1")).toBe("");
+    const tracked = await sql("first", "SELECT query FROM pg_stat_statements", "template1");
+    const logged = readFileSync(`${nodes.home}/1/postgresql/sql.db.log`, "utf8");
+    for (const statements of [tracked, logged]) {
+      expect(statements).toContain("CREATE TABLE ledger");
+      expect(statements).not.toContain("pg_stat_replication");
+    }
+  });
+
+  it("rests again after a lock on a catalog has held up its checks", { tags: "long" }, async () => {
+    const postmasters = () =>
+      Promise.all(sides.map((side) => nodes[side].admin("head -1 data/postmaster.pid")));
+    const before = await postmasters();
+    expect(await sql("first", "BEGIN; LOCK pg_authid; SELECT FROM pg_sleep(8); COMMIT")).toBe("");
+    expect(sides.map((side) => [...new Set(results[side].map(({ code }) => code))])).toEqual([[8], [0]]);
+    await rest();
+    expect(await postmasters()).toEqual(before);
   });
 
   it("lets the database postgres be dropped", { tags: "long" }, async () => {

@@ -29,7 +29,7 @@ ask_primary() {
 }
 
 ask_through() {
-  said=$(as_user timeout --foreground 60 "$programs/psql" -XqAtw -F ' ' -v ON_ERROR_STOP=1 -d "$1" -c "$2" 2>&1)
+  said=$(as_user PGOPTIONS="$client_options" timeout --foreground 60 "$programs/psql" -XqAtw -F ' ' -v ON_ERROR_STOP=1 -d "$1" -c "$2" 2>&1)
 }
 
 rejoin() {

@@ -198,9 +198,8 @@ query() {
   said=$(as_user PGOPTIONS="$session_options" timeout "$query_seconds" "$programs/psql" -XqAt -F ' ' -v ON_ERROR_STOP=1 \
     -h "$(place)" -p "$OCF_RESKEY_port" -U "$OCF_RESKEY_user" -d postgres "$@" 2>&1)
 }
-# The checks stay out of the admin's statement log.
-session_options="-c statement_timeout=0 -c log_statement=none -c log_min_duration_statement=-1"
-session_options="$session_options -c client_min_messages=error -c default_transaction_read_only=off -c search_path=pg_catalog -c jit=off"
+# The checks stay out of the admin's statement log, and don't wait while pg_stat_statements rewrites its file.
+session_options="$client_options -c jit=off -c log_statement=none -c log_min_duration_statement=-1 -c pg_stat_statements.track=none"
 
 # note_silence CODE: after a failed query. A server that refuses queries, for example during recovery, is alive.
 note_silence() {

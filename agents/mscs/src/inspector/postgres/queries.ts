@@ -90,6 +90,7 @@ const sessionOptions = [
   "jit=off",
   "log_statement=none",
   "log_min_duration_statement=-1",
+  "pg_stat_statements.track=none",
 ];
 
 export type Server = Pick<Layout, "programs" | "port" | "socketDirectory">;
