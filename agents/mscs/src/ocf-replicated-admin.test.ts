@@ -137,6 +137,13 @@ describe.skipIf(!canRunNodes)(
       await configure("default_transaction_isolation = 'read committed'");
     });
 
+    it("switches over although the superuser's sessions begin in another role", async () => {
+      await change("CREATE ROLE shop_owner; ALTER ROLE postgres SET role = shop_owner");
+      await switchOver();
+      await synchronous();
+      await change("SET ROLE NONE; ALTER ROLE postgres RESET role");
+    });
+
     it("rewinds despite a short statement_timeout and a read-only file", async () => {
       await configure("statement_timeout = 1");
       await onBoth("echo key >data/old.key; chmod 400 data/old.key");
