@@ -68,6 +68,7 @@ async function installLabPrograms(): Promise<true> {
     { ipmi_sim: "openipmi", ipmitool: "ipmitool", fence_ipmilan: "fence-agents", sbd: "sbd" },
     "fencing",
   );
+  await installPrograms({ "iptables-nft": "iptables" }, "a container's forwarded port");
   return true;
 }
 
