@@ -63,11 +63,13 @@ it("treats a node without keys as a cluster member if it has service state", asy
 it("removes a broken installation, but keeps resource agents that Pacemaker still uses", async () => {
   const agents = join(fixture.root, "usr/lib/ocf/resource.d/bulkhead");
   const cib = join(fixture.root, "var/lib/pacemaker/cib");
-  for (const folder of [agents, cib, join(fixture.root, "opt/bulkhead/releases")])
+  const state = join(fixture.root, "run/resource-agents/bulkhead-sql.db.d");
+  const foreignState = join(fixture.root, "run/resource-agents/IPaddr2");
+  for (const folder of [agents, cib, state, foreignState, join(fixture.root, "opt/bulkhead/releases")])
     mkdirSync(folder, { recursive: true });
   writeFileSync(join(cib, "cib.xml"), '<primitive class="ocf" provider="bulkhead" type="script"/>');
   expect(await remove()).toEqual({ ok: true, value: [join(fixture.root, "opt/bulkhead")] });
   expect(existsSync(agents)).toBe(true);
   rmSync(cib, { recursive: true });
-  expect(await remove()).toEqual({ ok: true, value: [agents] });
+  expect(await remove()).toEqual({ ok: true, value: [agents, state] });
 });

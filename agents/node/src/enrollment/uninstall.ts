@@ -98,11 +98,24 @@ function installedPaths({ root }: NodePaths): string[] {
     at("var/lib/bulkhead"),
     at("run/bulkhead"),
     at("run/bulkhead-coreutils"),
+    at("run/bulkhead-pools"),
     // A cluster that Bulkhead does not manage keeps running, and may use our resource agents.
     ...(textOf(at("var/lib/pacemaker/cib/cib.xml")).includes('provider="bulkhead"')
       ? []
-      : [at("usr/lib/ocf/resource.d/bulkhead")]),
+      : resourceAgentPaths(root)),
   ];
+}
+
+/** The resource agents, and the state that they keep after a stop. */
+function resourceAgentPaths(root: string): string[] {
+  const shared = "run/resource-agents";
+  const states = existsSync(join(root, shared)) ? readdirSync(join(root, shared)) : [];
+  return [
+    "usr/lib/ocf/resource.d/bulkhead",
+    "run/bulkhead-message-queue",
+    "run/bulkhead-samba",
+    ...states.filter((name) => name.startsWith("bulkhead-")).map((name) => join(shared, name)),
+  ].map((path) => join(root, path));
 }
 
 /** Ignores failures, because a partial installation may have no unit. Skips systemd under BULKHEAD_ROOT. */
