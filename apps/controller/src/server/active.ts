@@ -88,7 +88,7 @@ export async function becomeActive(options: ActiveOptions, onStop: OnStop): Prom
   const consoleDir = join(productDir, "apps/console/out");
   const app = await buildApp({ ...base, features, listeningUrl: () => site.url, consoleDir });
   onStop(() => app.close());
-  const { hub } = features.nodes;
+  const { hub, confirmations } = features.nodes;
   const links = createLinkServer({
     path: "/agent/link",
     onConnection: (link) => hub.accept(link),
@@ -127,6 +127,8 @@ export async function becomeActive(options: ActiveOptions, onStop: OnStop): Prom
     isOpen = false;
     hub.beginStop();
     await links.close();
+    // No report can come now, and a request or job that waited for one would hold up the stop.
+    confirmations.stop();
     standbys.close();
     await site.listeners.close();
   });

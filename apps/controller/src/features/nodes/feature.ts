@@ -77,7 +77,6 @@ export async function startNodes(
       hub.storeLastSeen();
       confirmations.tick();
     },
-    stop: async () => confirmations.stop(),
     flush: () => hub.settled(),
   };
 }

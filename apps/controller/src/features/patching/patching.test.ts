@@ -13,6 +13,7 @@ import { eventually, startStory } from "../../testing/story.ts";
 import { useTimeTravel } from "../../testing/time-travel.ts";
 import { Visitor } from "../../testing/visitor.ts";
 import { startDeployment } from "../jobs/testing/paused-jobs.ts";
+import { Confirmations } from "../nodes/confirmations.ts";
 import { plainOutput } from "./node-commands.ts";
 
 const travel = useTimeTravel();
@@ -169,6 +170,20 @@ it("continues an update after a restart, and halts when it fails", async () => {
   ]);
   setHost("web-1", "converged");
   await eventually(async () => expect(await problems()).toEqual([]));
+});
+
+it("stops although a run waits for a report that confirms its drain", async () => {
+  const agent = story.agent("web-3");
+  const { answer } = agent;
+  const stamp = { boot: "unreported", sequence: 1, generation: 1, epoch: null };
+  agent.answer = (command) =>
+    command.verb === "wlbs.drainstop" ? { code: "ok", message: "", stamp } : answer(command);
+  const confirm = vi.spyOn(Confirmations.prototype, "confirm");
+  onTestFinished(() => confirm.mockRestore());
+  const id = await start({ targets: ["web-3"] });
+  await eventually(() => expect(confirm).toHaveBeenCalledWith(expect.objectContaining({ stamp })));
+  await restart();
+  expect((await job(id)).state).toBe("running");
 });
 
 it("keeps the last state of a progress line, and escapes other control characters", () => {
