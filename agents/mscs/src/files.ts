@@ -7,6 +7,7 @@ import {
   chown,
   copyFile,
   mkdir,
+  open,
   readdir,
   readFile,
   rename,
@@ -92,13 +93,25 @@ export async function writeIfChanged(path: string, content: string | Buffer, mod
     await chmod(path, mode);
     return false;
   }
+  await replaceFile(path, wanted, { mode, isDurable: true });
+  return true;
+}
+
+/** A durable file survives a reset of the machine, but takes longer to write. */
+export async function replaceFile(
+  path: string,
+  content: string | Buffer,
+  { mode, isDurable }: { mode: number; isDurable: boolean },
+): Promise<void> {
   await makeDirectory(dirname(path));
   const temporary = `${path}.bulkhead`;
   await rm(temporary, { force: true });
-  await writeFile(temporary, wanted, { mode, flag: "wx" });
+  await writeFile(temporary, content, { mode, flag: "wx", flush: isDurable });
   await chmod(temporary, mode);
   await rename(temporary, path);
-  return true;
+  if (!isDurable) return;
+  const directory = await open(dirname(path), "r");
+  await directory.sync().finally(() => directory.close());
 }
 
 /** Backs up an original file, unless a backup already exists. */

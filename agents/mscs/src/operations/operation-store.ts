@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import type { PairOperation } from "@bulkhead/core/mscs";
 import { createSerialQueue } from "@bulkhead/runtime";
-import { readOrNull, writeIfChanged } from "../files.ts";
+import { readOrNull, replaceFile } from "../files.ts";
 
 /** Limits imposed by the status report. */
 const maxOperations = 16;
@@ -15,10 +15,13 @@ export function createOperationStore(options: { stateDir: string; onChange(): vo
   const queue = createSerialQueue();
   let list: PairOperation[] = [];
 
-  /** Writes are serialized because two operations can run at once. */
-  async function save(): Promise<void> {
+  /**
+   * Writes are serialized because two operations can run at once. Only a result waits for the disk, because a drill resets the node
+   * right after its drain.
+   */
+  async function save({ isDurable = false } = {}): Promise<void> {
     options.onChange();
-    await queue.run(() => writeIfChanged(file, JSON.stringify(list), 0o600));
+    await queue.run(() => replaceFile(file, JSON.stringify(list), { mode: 0o600, isDurable }));
   }
 
   function change(id: string, changes: (operation: PairOperation) => Partial<PairOperation>): void {
@@ -39,7 +42,7 @@ export function createOperationStore(options: { stateDir: string; onChange(): vo
       const ended = list.filter(({ state }) => state !== "running");
       const kept = new Set([...running, ...ended.slice(0, Math.max(0, maxOperations - running.length))]);
       list = list.filter((other) => kept.has(other));
-      return save();
+      return save({ isDurable: operation.state !== "running" });
     },
     /** Appends a step and makes it the current message. */
     addStep(id: string, step: { at: number; text: string }) {
