@@ -9,6 +9,7 @@ import {
   type MscsGroup,
   type MscsPolicy,
   type NodeReadiness,
+  type PairOperation,
   type Protection,
   servingNodes,
   setupGaps,
@@ -112,11 +113,18 @@ export function hostState(policy: Pick<WlbsPolicy, "cluster" | "rules">, host: H
   };
 }
 
-/** `reports` has the nodes with a current report and quorum. */
+interface PairEvidence {
+  view: ClusterView | null;
+  /** Of the nodes with a current report and quorum. */
+  reports: readonly NodeReadiness[];
+  /** As the nodes currently report them. */
+  operations: readonly Pick<PairOperation, "state" | "order">[];
+}
+
 export function pairNodeState(
   policy: MscsPolicy,
   node: string,
-  { view, reports }: { view: ClusterView | null; reports: readonly NodeReadiness[] },
+  { view, reports, operations }: PairEvidence,
 ): MachineState {
   const report = reports.find((each) => each.node === node);
   if (!view || !report) return unknownState;
@@ -128,16 +136,21 @@ export function pairNodeState(
     gaps.map((gap, at): [string, Message] => [`${key} ${at}`, defect("setup-gap", gap)]),
   );
   if (report.error !== undefined) defects.push(["readiness", defect("check-failed", node, report.error)]);
-  return { standing: pairNodeStanding(view, node), openConnections: 0, defects: Object.fromEntries(defects) };
+  const standing = pairNodeStanding(view, node, operations);
+  return { standing, openConnections: 0, defects: Object.fromEntries(defects) };
 }
 
-function pairNodeStanding(view: ClusterView, node: string): Standing {
+function pairNodeStanding(view: ClusterView, node: string, operations: PairEvidence["operations"]): Standing {
   const member = view.nodes.find(({ name }) => name === node);
   if (!member || member.isShuttingDown) return "unknown";
   if (member.state !== "paused") return member.state === "up" ? "serving" : "unknown";
   // Without a pause, the node is in Pacemaker's own maintenance mode.
   if (member.pause === null) return "holding";
-  if (drainProgress(view, node).state === "done") return "out";
+  // The operation also waits for the new primary, and would fail if its node rebooted first.
+  const isPausing = operations.some(
+    ({ state, order }) => state === "running" && order.verb === "pause" && order.object.name === node,
+  );
+  if (drainProgress(view, node).state === "done" && !isPausing) return "out";
   return member.pause === "drain" ? "draining" : "holding";
 }
 

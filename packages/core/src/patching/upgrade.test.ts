@@ -52,7 +52,7 @@ class UpgradedFleet extends ModelFleet {
         versions: { glibc: this.upgraded.has(node) ? "2.100" : "2.36" },
       }),
     );
-    return { view, reports, witnessOnline: true };
+    return { view, reports, witnessOnline: true, operations: [] };
   }
 
   override machine(name: string) {

@@ -124,7 +124,8 @@ function stateOf({ live, clock }: LiveStateOptions, name: string, policy: NodePo
     case "mscs": {
       const nodes = nodeReports(policy.mscs, live, now);
       const view = mergedView(nodes)?.view ?? null;
-      return pairNodeState(policy.mscs, name, { view, reports: quorateReports(nodes) });
+      const operations = nodes.flatMap(({ status, isFresh }) => (isFresh && status?.acts) || []);
+      return pairNodeState(policy.mscs, name, { view, reports: quorateReports(nodes), operations });
     }
     case "witness": {
       const status = live.get(name)?.status;
