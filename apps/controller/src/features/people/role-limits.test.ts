@@ -269,8 +269,10 @@ describe.each(["own", "other"] as const)("limited to %s clusters", (side) => {
           type === "subscription"
             ? await firstMessage(await caller.open(path, input))
             : await caller[type === "query" ? "query" : "mutate"](path, input);
+        // The job is a deployment, which needs a permission of its own.
+        const needed = side === "own" && /^jobs\.(cancel|resume)$/.test(path) ? "deploy" : access;
         // 409: it has reached the service, and the state of the fleet does not allow it.
-        const expected = other === null || !may(role, access) ? [403] : side === "own" ? [own, 409] : [other];
+        const expected = other === null || !may(role, needed) ? [403] : side === "own" ? [own, 409] : [other];
         expect.soft(expected, `${path}: ${text.slice(0, 300)}`).toContain(status);
         expect
           .soft(new RegExp(`.{0,80}(${hidden.source}).{0,40}`).exec(hidden.test(text) ? text : "")?.[0], path)
