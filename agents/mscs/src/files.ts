@@ -111,7 +111,11 @@ export async function replaceFile(
   await rename(temporary, path);
   if (!isDurable) return;
   const directory = await open(dirname(path), "r");
-  await directory.sync().finally(() => directory.close());
+  try {
+    await directory.sync();
+  } finally {
+    await directory.close();
+  }
 }
 
 /** Backs up an original file, unless a backup already exists. */
