@@ -1,5 +1,6 @@
 /** The first phases of a machine in a patch run: the last check, and the drain. */
 import { type Message, paragraph, type RefusalText } from "../fleet/index.ts";
+import { failsFromOutside } from "../services/index.ts";
 import { baselineOf } from "./faults.ts";
 import { canDrain, groupsOn, servicesOf } from "./fleet.ts";
 import { say } from "./messages.ts";
@@ -87,6 +88,7 @@ function isOnlyHostLeft(turn: Turn, progress: Progress): boolean {
 function drainStep(turn: Turn, progress: Progress): Decision | null {
   const { fleet, machine, settings, now } = turn.input;
   const { name, role, standing, openConnections } = machine;
+  const failure = firstFailure(turn, progress);
   if (standing === "unknown") return blocked(say("state-unknown", name));
   if (!canDrain(machine) || standing === "out") return null;
   // A suspended host would start after a reboot, but a stopped one stays stopped.
@@ -103,6 +105,16 @@ function drainStep(turn: Turn, progress: Progress): Decision | null {
     progress.before === "serving" && turn.send(role === "wlbs" ? "wlbs.drainstop" : "mscs.pause");
   if (sending) return sending;
   return turn.hasHeld("undrained", true, graceMs)
-    ? turn.leave(progress, say("drain-canceled", name))
+    ? turn.leave(progress, failure ?? say("drain-canceled", name))
     : waiting(say("draining"));
+}
+
+/** A drain is undone if it makes the outside checks fail. That can be too brief to count as an outage. */
+function firstFailure(turn: Turn, { served }: Progress): Message | null {
+  const { fleet, machine, watch } = turn.input;
+  const failing = servicesOf(fleet, machine).find(
+    (each) => served.includes(each.id) && failsFromOutside(each),
+  );
+  const failure = watch.streaks["failure"]?.text ?? (failing ? say("service", failing) : null);
+  return turn.firstText("failure", failure, 0);
 }
