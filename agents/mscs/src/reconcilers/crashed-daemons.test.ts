@@ -10,12 +10,17 @@ const policy = (waitForFencing: boolean) =>
   }) as unknown as MscsPolicy;
 
 /** The calls during a minute in which the daemon is missing, each with its second. */
-async function callsWithout(daemon: string, states: Record<string, string>, waitForFencing = false) {
+async function callsWithout(
+  daemon: string,
+  states: Record<string, string>,
+  { waitForFencing = false, startedAt = -60_000 } = {},
+) {
   const calls: string[] = [];
   let now = 0;
   const note = (verb: string) => async (unit: string) => void calls.push(`${now / 1000} ${verb} ${unit}`);
   const units = {
     stateOf: async (unit: string) => states[unit],
+    msSinceStart: async () => now - startedAt,
     killMain: note("kill"),
     start: note("start"),
   };
@@ -44,6 +49,11 @@ it.each([
 it("leaves a stop to the admin, and a pair that waits for fencing to its fence device", async () => {
   for (const pacemaker of ["inactive", "deactivating", "activating"])
     expect(await callsWithout("pacemaker-controld", { corosync: "active", pacemaker })).toEqual([]);
-  expect(await callsWithout("pacemaker-based", running, true)).toEqual([]);
+  expect(await callsWithout("pacemaker-based", running, { waitForFencing: true })).toEqual([]);
   expect(await callsWithout("corosync-qdevice", running)).toEqual([]);
+});
+
+it("gives the daemons their time from Pacemaker's start, however long they were missing before it", async () => {
+  const calls = await callsWithout("pacemakerd", running, { startedAt: 9_500 });
+  expect(calls.filter((call) => call.includes("kill"))).toEqual(["20 kill pacemaker", "50 kill pacemaker"]);
 });

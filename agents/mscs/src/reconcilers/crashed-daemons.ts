@@ -32,6 +32,11 @@ export function createDaemonRestarter({
     const [corosync, pacemaker] = [await units.stateOf("corosync"), await units.stateOf("pacemaker")];
     // An admin has stopped it, or it is starting or stopping.
     if (corosync !== "failed" && !["active", "failed"].includes(pacemaker)) return;
+    // The daemons were missing before this start. A pacemakerd that is killed now can lose track of them, and then never stops.
+    if (pacemaker === "active" && (await units.msSinceStart("pacemaker")) < graceMs) {
+      dueAt = clock.monotonicMs() + graceMs;
+      return;
+    }
     log.warn({ missing }, "cluster daemons have crashed; restarting them");
     await units.killMain("pacemaker");
     for (const unit of ["corosync", "pacemaker"] as const) await units.start(unit);

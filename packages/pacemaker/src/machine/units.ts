@@ -50,6 +50,18 @@ export function createUnits(run: Execute) {
     async stateOf(unit: ClusterUnit) {
       return (await run("systemctl", ["is-active", unit])).stdout.trim();
     },
+    /** The time since the unit last became active. */
+    async msSinceStart(unit: ClusterUnit) {
+      const { stdout } = await run("systemctl", [
+        "show",
+        "--value",
+        "-p",
+        "ActiveEnterTimestampMonotonic",
+        unit,
+      ]);
+      // Both read CLOCK_MONOTONIC.
+      return Number(process.hrtime.bigint()) / 1e6 - Number(stdout) / 1e3;
+    },
     async reload() {
       await executeOk(run, ["systemctl", "daemon-reload"], { timeoutMs: startTimeoutMs });
     },

@@ -41,6 +41,7 @@ export class FakePacemakerRunner implements PacemakerRunner {
     restart: (unit) => this.#unit("restart", unit),
     stop: (unit) => this.#unit("stop", unit),
     killMain: (unit) => this.#unit("stop", unit),
+    msSinceStart: async () => Number.POSITIVE_INFINITY,
     stateOf: (unit) => Promise.resolve(this.running.has(unit) ? "active" : "inactive"),
     reload: () => Promise.resolve(),
     isActive: (unit) => Promise.resolve(this.running.has(unit)),
