@@ -115,9 +115,9 @@ export function hostState(policy: Pick<WlbsPolicy, "cluster" | "rules">, host: H
 
 interface PairEvidence {
   view: ClusterView | null;
-  /** Of the nodes with a current report and quorum. */
+  /** The readiness of each node that has a current report and quorum. */
   reports: readonly NodeReadiness[];
-  /** As the nodes currently report them. */
+  /** The operations in the nodes' current reports. */
   operations: readonly Pick<PairOperation, "state" | "order">[];
 }
 
