@@ -285,3 +285,9 @@ export async function deploy(edit: (yaml: string) => string): Promise<void> {
   const { state, why } = await applyEdited(edit);
   if (state !== "done") throw new Error(`The deployment has ${state}: ${why}`);
 }
+
+/** Sets a preset or a token timeout in the lab's fleet file. */
+export const withTiming = (yaml: string, timing: string | number): string =>
+  yaml
+    .replace(/^ +(timing|tokenMs): .*\n/m, "")
+    .replace(/^( +)witness: .*$/m, `$&\n$1${typeof timing === "number" ? "tokenMs" : "timing"}: ${timing}`);

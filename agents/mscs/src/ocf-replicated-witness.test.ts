@@ -77,6 +77,14 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL with the witness's term", {
     expect(await answeredFamilies()).toBe("1 1");
   });
 
+  it("adapts the running lease to a new token timeout", async () => {
+    const lease = async () => (await on(1, "nft list set inet mscs_lease_sql.db live")).output;
+    for (const seconds of [10, 3]) {
+      await sh(`echo 'token: ${seconds}000' >>${nodes.home}/corosync/corosync.conf`);
+      await eventually(lease).toContain(`ipv4 timeout ${seconds}s`);
+    }
+  });
+
   it("lets only the pair claim its term", async () => {
     const term = termOf(first);
     for (const keys of ["other", "stranger", "none"] as const)

@@ -68,6 +68,7 @@ import {
 import { waitForRest } from "../replicated/rest.ts";
 import { restoreToPointInTime, returnInWrongOrder } from "../replicated/scenarios.ts";
 import { data, installed, lab, until, vip } from "../system.ts";
+import { changeToken } from "../timing-change.ts";
 
 const { BULKHEAD_SUITE: suite = "trixie", BULKHEAD_RELEASE: release = "" } = process.env;
 const controller = "web-3";
@@ -263,6 +264,12 @@ describe.skipIf(!hasRelease)(suite, () => {
         );
         await protectedPair();
       });
+      expect(await servers()).toEqual(before);
+    });
+
+    it("a change of timing keeps the nodes together", async () => {
+      const before = await servers();
+      for (const tokenMs of [10_000, 5_000]) await changeToken(tokenMs);
       expect(await servers()).toEqual(before);
     });
 

@@ -1,10 +1,10 @@
 /** The cost of two idle pairs in the same periods: every process on their database nodes, including those that have exited. */
 import { setTimeout as delay } from "node:timers/promises";
 import type { Limit, Row } from "@bulkhead/testkit/results/rows";
-import { deploy } from "../fleet.ts";
+import { deploy, withTiming } from "../fleet.ts";
 import { inNode, outputOf } from "../system.ts";
 import type { BenchContext } from "./measure.ts";
-import { type BenchPair, withTiming } from "./pairs.ts";
+import type { BenchPair } from "./pairs.ts";
 
 const settleMs = 60_000;
 /** The slowest checks run this often. */

@@ -3,10 +3,10 @@
  * started with `--pairs replicated-and-by-hand`.
  */
 import type { Row } from "@bulkhead/testkit/results/rows";
-import { deploy, steadyTraffic, webHosts, withoutFencing } from "../fleet.ts";
+import { deploy, steadyTraffic, webHosts, withoutFencing, withTiming } from "../fleet.ts";
 import { inNode, lab } from "../system.ts";
 import { type MscsBenchmark, measureAlternating, ratio, rowOf } from "./measure.ts";
-import { type Disruption, ourReplicated, powerLoss, withTiming } from "./pairs.ts";
+import { type Disruption, ourReplicated, powerLoss } from "./pairs.ts";
 import { setUpPatroni, tightestPatroni } from "./patroni.ts";
 
 const figure = "host-loss";

@@ -51,10 +51,6 @@ function ourPair(group: "sql" | "queue", service: BenchPair["service"]): BenchPa
   };
 }
 
-/** Sets a preset in the lab's fleet file. */
-export const withTiming = (yaml: string, timing: string): string =>
-  yaml.replace(/^ +timing: .*\n/m, "").replace(/^( +)witness: .*$/m, `$&\n$1timing: ${timing}`);
-
 export const ourSql = ourPair("sql", { kind: "sql", address: "10.77.0.50" });
 export const ourReplicated = ourPair("sql", { kind: "write", address: "10.77.0.50" });
 export const ourQueue = ourPair("queue", { kind: "mqtt", address: "10.77.0.51" });

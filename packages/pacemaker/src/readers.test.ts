@@ -158,10 +158,16 @@ it("reads the links to the other node", () => {
 
 it("reads the witness connection, and leaves TLS unknown while disconnected", () => {
   const plain = text("qdevice-connected.txt");
-  expect(readQdeviceTool(plain)).toEqual({ state: "Connected", isConnected: true, isTls: false });
+  expect(readQdeviceTool(plain)).toEqual({
+    state: "Connected",
+    isConnected: true,
+    isTls: false,
+    voteIntervalMs: 500,
+  });
   const secret = plain.replace(/TLS active:.*/, "TLS active:\t\tYes (client certificate sent)");
   expect(readQdeviceTool(secret)).toMatchObject({ isTls: true });
   expect(readQdeviceTool(text("qdevice-connecting.txt"))).toEqual({
+    voteIntervalMs: 500,
     state: "Connecting",
     isConnected: false,
     isTls: null,

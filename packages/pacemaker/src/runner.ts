@@ -10,7 +10,14 @@ import { mergeCib } from "./cib/merge.ts";
 import { modelToWrite } from "./cib/trials.ts";
 import { modelFor } from "./cib/upgrade.ts";
 import { readForcedQuorum } from "./corosync/forced-quorum.ts";
-import { createLiveReader, type LiveReaderOptions, readLinks, readQuorum } from "./live/read-live-state.ts";
+import { readPingTimeouts } from "./corosync/ping-timeouts.ts";
+import {
+  createLiveReader,
+  type LiveReaderOptions,
+  readLinks,
+  readQdevice,
+  readQuorum,
+} from "./live/read-live-state.ts";
 import { type Execute, execute, executeOk } from "./machine/execute.ts";
 import { createUnits } from "./machine/units.ts";
 import type { XmlElement } from "./xml.ts";
@@ -73,8 +80,11 @@ export function createPacemakerRunner(options: RunnerOptions) {
     /** Corosync's membership, or null if Corosync is not responding. */
     quorum: () => readQuorum(run),
     forcedQuorum: () => readForcedQuorum(run),
+    /** Null if corosync-qdevice is not responding. */
+    qdevice: () => readQdevice(run),
     /** The links to the other node. Empty if Corosync is not responding. */
     links: () => readLinks(run),
+    pingTimeouts: () => readPingTimeouts(run),
     /** Makes Corosync reload its configuration file on every member. This ends a forced quorum. */
     async reloadCorosync() {
       await executeOk(run, ["corosync-cfgtool", "-R"]);

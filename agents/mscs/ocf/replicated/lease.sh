@@ -35,20 +35,27 @@ remove_lease() {
 lease() {
   renice -n -15 -p $$
   locate
-  read_witness
-  lease_ms=$((token_ms > 3000 ? token_ms : 3000))
-  renewal="flush set inet $lease_table live; add element inet $lease_table live { ipv4 timeout ${lease_ms}ms, ipv6 timeout ${lease_ms}ms }"
-  renewal="$renewal; flush set arp $lease_table live"
-  renewal="$renewal; add element arp $lease_table live { request timeout ${lease_ms}ms, reply timeout ${lease_ms}ms }"
+  time_lease
   rm -f "$state"/lease-pipe-*
   mkfifo -m 600 "$state/lease-pipe-in" "$state/lease-pipe-out" "$state/lease-pipe-silent"
   renewals=0
   while recall role role && [ "$role" != stopped ] && has_leased_address; do
+    [ "$state/lease-timed" -nt "$corosync_conf" ] || time_lease
     [ "$role" != primary ] || ! is_unreplaced || renew_lease
     read_for_a_second <>"$state/lease-pipe-silent" || [ $? -gt 128 ] || sleep 1
   done
   end_nft_shell
   remove_lease
+}
+
+# Sets $renewal for the current token timeout, which a deployment can change.
+time_lease() {
+  true >"$state/lease-timed"
+  read_witness
+  lease_ms=$((token_ms > 3000 ? token_ms : 3000))
+  renewal="flush set inet $lease_table live; add element inet $lease_table live { ipv4 timeout ${lease_ms}ms, ipv6 timeout ${lease_ms}ms }"
+  renewal="$renewal; flush set arp $lease_table live"
+  renewal="$renewal; add element arp $lease_table live { request timeout ${lease_ms}ms, reply timeout ${lease_ms}ms }"
 }
 
 # Sets $line. Its exit code is above 128 if none has arrived.

@@ -42,7 +42,7 @@ import { writeTermKeys } from "../witness/term-keys.ts";
 import type { installWitnessKeys } from "../witness/witness-keys.ts";
 import type { CorosyncConf } from "./corosync-conf.ts";
 import { writeDropIns } from "./drop-ins.ts";
-import { restartQdevice } from "./qdevice.ts";
+import { refuseExpiringVote, restartQdevice } from "./qdevice.ts";
 
 /**
  * Two current agents raise a new pair's revision within seconds. If one agent is older, the fence devices
@@ -100,6 +100,7 @@ export async function bringUp(
     return model;
   }
   await replaceExampleCluster(tools);
+  await refuseExpiringVote(tools, wanted.policy);
   await watchdog.prepare(wanted.policy, write);
   const changed = await writeFiles(tools, wanted);
   await writeDropIns(tools, wanted.policy.tokenMs);

@@ -1,5 +1,5 @@
 /** New heartbeat addresses reach a running Corosync one link at a time. */
-import { readFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { hostname } from "node:os";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { renderXml } from "@bulkhead/pacemaker";
@@ -36,11 +36,71 @@ it("changes the only link at once when the other node is offline, and always lea
   expect(it.module.status()).not.toHaveProperty("mscs.pendingLinks");
 });
 
-it("reloads a new token twice, so that the links' timers follow it", async () => {
+it.each([
+  [1_000, 5_000, ["knet_ping_interval: 250, knet_ping_timeout: 2500", "token: 5000"]],
+  [10_000, 3_000, ["knet_ping_interval: 750, knet_ping_timeout: 5000", "token: 3000"]],
+  [3_001, 30_000, ["knet_ping_interval: 750, knet_ping_timeout: 15000", "token: 30000, hold: 400"]],
+])("changes the token from %i to %i through timers that suit both", async (from, to, [pings, final]) => {
+  await using it = await createHarness();
+  await it.module.apply(nodePolicy({ ...policy, tokenMs: from }), secrets);
+  const reloads: { timers: string | undefined; at: number }[] = [];
+  it.runner.reloadCorosync = async () => {
+    const file = await readFile(it.paths.corosyncConf, "utf8");
+    reloads.push({
+      timers: file.match(/(token|hold|knet_\w+): \d+/g)?.join(", "),
+      at: it.clock.monotonicMs(),
+    });
+  };
+  await it.module.apply(nodePolicy({ ...policy, tokenMs: to }), secrets);
+  expect(reloads.map(({ timers }) => timers)).toEqual([`${final}, ${pings}`, final]);
+  expect((reloads[1]?.at ?? 0) - (reloads[0]?.at ?? 0)).toBeGreaterThan(1_000);
+});
+
+it.each([
+  [5_000, { members: [1] }, 10_000],
+  [6_000, { members: [1] }, 6_000],
+  [3_000, { members: [1], quorate: false }, 3_000],
+  [3_000, { members: [1, 2] }, 3_000],
+])(
+  "lowers the token to %i with %o only if that keeps the groups running",
+  async (tokenMs, quorum, loaded) => {
+    await using it = await createHarness();
+    const witness = { node: "witness-1", address: "10.77.0.20" };
+    await it.module.apply(nodePolicy({ ...policy, witness, tokenMs: 10_000 }), secrets);
+    Object.assign(it.runner, { ...quorum, voteIntervalMs: 5_000 });
+    const error = await it.module.apply(nodePolicy({ ...policy, witness, tokenMs }), secrets).catch(String);
+    expect(error).toEqual(
+      loaded === tokenMs ? undefined : expect.stringContaining("Start the other node first"),
+    );
+    expect(await readFile(it.paths.corosyncConf, "utf8")).toContain(`token: ${loaded}\n`);
+  },
+);
+
+it.each([
+  ["a shorter token", [500], ["250 2500", undefined]],
+  ["a longer token", [5_000], ["1250 5000", undefined]],
+  ["this token", [2_500], []],
+  ["this token, beside a removed link", [2_500, 500], []],
+])("reloads an unchanged file only for old ping timers: those of %s", async (_, timeoutsMs, expected) => {
   await using it = await createHarness();
   const files = await running(it);
-  await it.module.apply(nodePolicy({ ...policy, tokenMs: 4_321 }), secrets);
-  expect(files.map((file) => /token: (\d+)/.exec(file)?.[1])).toEqual(["4321", "4321"]);
+  const unchanged = nodePolicy({ ...policy, tokenMs: 5_001 });
+  await it.module.apply(unchanged, secrets);
+  files.length = 0;
+  it.runner.pingTimeouts = async () => new Map(timeoutsMs.entries());
+  await it.module.apply(unchanged, secrets);
+  expect(files.map((file) => file.match(/(?<=knet_\w+: )\d+/g)?.join(" "))).toEqual(expected);
+});
+
+it("adds the hold time to a released agent's file without a reload", async () => {
+  await using it = await createHarness();
+  const slow = nodePolicy({ ...policy, tokenMs: 10_000 });
+  await it.module.apply(slow, secrets);
+  const file = await readFile(it.paths.corosyncConf, "utf8");
+  await writeFile(it.paths.corosyncConf, file.replace("  hold: 400\n", ""));
+  await it.module.apply(slow, secrets);
+  expect(await readFile(it.paths.corosyncConf, "utf8")).toContain("  hold: 400\n");
+  expect(it.runner.calls).not.toContain("reload corosync");
 });
 
 it("keeps the old link until the other node responds on the new one, and reports that", async () => {

@@ -12,10 +12,16 @@ import {
   type MscsPolicy,
   nextLinks,
 } from "@bulkhead/core/mscs";
-import { corosyncConf, listedNodes, type PacemakerRunner } from "@bulkhead/pacemaker";
+import {
+  corosyncConf,
+  formerTokens,
+  listedNodes,
+  needsReload,
+  type PacemakerRunner,
+} from "@bulkhead/pacemaker";
 import { createSerialQueue, type Logger } from "@bulkhead/runtime";
 import { type ClusterPaths, readOrNull, writeIfChanged } from "../files.ts";
-import type { WaitContext } from "../wait.ts";
+import { sleep, type WaitContext } from "../wait.ts";
 import { preserveQuorumDuring } from "./forced-quorum.ts";
 
 export interface CorosyncConfOptions extends WaitContext {
@@ -29,7 +35,11 @@ export interface CorosyncConfOptions extends WaitContext {
 interface Target {
   policy: MscsPolicy;
   evicted: string | null;
+  formerTokensMs?: number[];
 }
+
+/** Twice the period in which knet takes over a new ping timeout. */
+export const pingTimeoutDelayMs = 2_000;
 
 export class CorosyncConf {
   readonly #options: CorosyncConfOptions;
@@ -94,14 +104,17 @@ export class CorosyncConf {
     const current = listed.length === 0 ? wanted : listedLinks(listed, policy);
     const steps = isAlone ? stepsWithoutPeer(current, policy) : await this.#stepWithPeer(current, policy);
     const last = steps.at(-1) ?? current;
-    if (mustReload || text !== this.#text(target, last)) {
+    const pingTimeoutsMs = [...(await runner.pingTimeouts())].flatMap(([link, ms]) =>
+      current[link] ? ms : [],
+    );
+    const formerTokensMs = formerTokens(policy.tokenMs, text, pingTimeoutsMs);
+    if (mustReload || formerTokensMs.length > 0 || needsReload(text, this.#text(target, last))) {
       const load = async (): Promise<void> => {
+        if (formerTokensMs.length > 0) await this.#changeToken({ ...target, formerTokensMs }, current);
         await this.#load(target, [current, ...steps]);
-        // Through 3.1.10, Corosync derives the links' ping timers from the token before the reload.
-        if (!text.includes(`token: ${policy.tokenMs}\n`)) await runner.reloadCorosync();
       };
       await (quorum?.isForced ? preserveQuorumDuring(this.#options, load) : load());
-    }
+    } else await this.#save(target, last);
     this.#pending = areSameLinks(last, wanted) ? null : { target, text: pendingText(node, policy, last) };
   }
 
@@ -118,6 +131,16 @@ export class CorosyncConf {
     const isStable = clock.monotonicMs() - this.#stable.sinceMs >= policy.tokenMs / 2 + 500;
     const next = nextLinks(current, linksOf(policy), isStable ? connected : []);
     return areSameLinks(next, current) ? [] : [next];
+  }
+
+  /**
+   * knet uses a new ping interval at once, but the new timeout up to a second later. Changing both together can take
+   * every link down, and split the pair. The next reload returns to the default timers, which Corosync derives from the
+   * token before that reload (through 3.1.10).
+   */
+  async #changeToken(target: Target, links: Links): Promise<void> {
+    await this.#load(target, [links]);
+    await sleep(this.#options.clock, pingTimeoutDelayMs);
   }
 
   /** `path` holds the current links, followed by the links after each step. */
@@ -140,9 +163,9 @@ export class CorosyncConf {
     await writeIfChanged(this.#options.paths.corosyncConf, this.#text(target, links), 0o644);
   }
 
-  #text({ policy, evicted }: Target, links: Links): string {
+  #text({ policy, evicted, formerTokensMs }: Target, links: Links): string {
     const { node, paths } = this.#options;
-    const text = corosyncConf(policy, evicted, { logs: paths.corosyncLogs, links });
+    const text = corosyncConf(policy, evicted, { logs: paths.corosyncLogs, links, formerTokensMs });
     // Corosync finds its own entry by the host name, or else by ring0_addr, which is missing between two
     // reloads.
     return links[0] === null ? text.replace(`    name: ${node}\n`, `    name: ${hostname()}\n`) : text;

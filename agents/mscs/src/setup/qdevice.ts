@@ -5,7 +5,7 @@
  * can restart it safely.
  */
 import type { MscsPolicy } from "@bulkhead/core/mscs";
-import { raiseDaemonPriority, runningDaemons } from "@bulkhead/pacemaker";
+import { type QuorumState, raiseDaemonPriority, runningDaemons } from "@bulkhead/pacemaker";
 import type { SetupTools } from "./bring-up.ts";
 
 const periodMs = 15_000;
@@ -16,6 +16,19 @@ interface QdeviceWatch {
 }
 const watches = new WeakMap<SetupTools["runner"], QdeviceWatch>();
 
+const livesOnVote = ({ quorate, members }: QuorumState): boolean => quorate && members.length < 2;
+
+/** Corosync would expire the vote after the new timeout at once, while qdevice renews it at the old rate until its restart. */
+export async function refuseExpiringVote({ runner }: SetupTools, policy: MscsPolicy): Promise<void> {
+  const intervalMs = policy.witness && (await runner.qdevice())?.voteIntervalMs;
+  if (!intervalMs || intervalMs < policy.tokenMs) return;
+  const quorum = await runner.quorum();
+  if (quorum === null || !livesOnVote(quorum)) return;
+  throw new Error(
+    `The shorter timing would stop the groups of pair ${policy.cluster}, because this node runs alone and would lose the witness's vote. Start the other node first, or keep the previous timing.`,
+  );
+}
+
 /**
  * Restarts qdevice now if that cannot lose quorum. Otherwise waits until both nodes are members or this node
  * has no quorum.
@@ -23,8 +36,7 @@ const watches = new WeakMap<SetupTools["runner"], QdeviceWatch>();
 export async function restartQdevice(tools: SetupTools): Promise<void> {
   const state = stateOf(tools);
   const quorum = await tools.runner.quorum();
-  const livesOnVote = quorum?.quorate === true && quorum.members.length < 2;
-  state.isRestartDue = quorum === null || livesOnVote;
+  state.isRestartDue = quorum === null || livesOnVote(quorum);
   if (state.isRestartDue) tools.log.info({}, "corosync-qdevice will be restarted when both nodes are up");
   else await tools.runner.units.restart("corosync-qdevice");
 }

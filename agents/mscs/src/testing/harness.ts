@@ -10,6 +10,7 @@ import { FakePacemakerRunner } from "@bulkhead/pacemaker/testing/fake-runner";
 import { type Clock, type ServiceModule, silentLogger } from "@bulkhead/runtime";
 import type { ClusterPaths } from "../files.ts";
 import { createPairModule } from "../pair-module.ts";
+import { pingTimeoutDelayMs } from "../setup/corosync-conf.ts";
 import { trackerDelaysMs } from "../tracker/tracker.ts";
 import type { Triggers } from "../tracker/triggers.ts";
 
@@ -89,7 +90,8 @@ function instantClock(): Clock {
     nowMs: () => nowMs,
     monotonicMs: () => nowMs,
     after(delayMs, wake) {
-      if (delayMs >= 1000 || trackerDelaysMs.includes(delayMs)) return () => {};
+      const isLong = delayMs >= 1000 && delayMs !== pingTimeoutDelayMs;
+      if (isLong || trackerDelaysMs.includes(delayMs)) return () => {};
       const handle = setImmediate(() => {
         nowMs += delayMs;
         wake();

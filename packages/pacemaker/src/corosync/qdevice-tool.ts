@@ -6,6 +6,8 @@ export interface QdeviceState {
   isConnected: boolean;
   /** Null while there is no connection. */
   isTls: boolean | null;
+  /** How often it renews the witness's vote in Corosync. Only the verbose output has it. */
+  voteIntervalMs: number | null;
 }
 
 /**
@@ -16,7 +18,13 @@ export function readQdeviceTool(text: string): QdeviceState | null {
   if (state === null) return null;
   const isConnected = /^connected$/i.test(state);
   const tls = field(text, "TLS active");
-  return { state, isConnected, isTls: isConnected && tls !== null ? /^yes/i.test(tls) : null };
+  const interval = field(text, "VQ vote timer interval");
+  return {
+    state,
+    isConnected,
+    isTls: isConnected && tls !== null ? /^yes/i.test(tls) : null,
+    voteIntervalMs: interval === null ? null : Number.parseInt(interval, 10),
+  };
 }
 
 function field(text: string, label: string): string | null {

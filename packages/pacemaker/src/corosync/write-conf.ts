@@ -19,8 +19,19 @@ const consensusRatio = 0.5;
  * settle. crmsh also uses 10.
  */
 const tokenRetransmits = 10;
+/** The nodes get a new token timeout one after the other, so neither may hold the token for nearly as long as the shortest one. */
+const holdMaxMs = 0.4 * tokenMsMin;
+/** Up to this timeout, Corosync's own hold time is below that. */
+const shortHoldTokenMs = 5_000;
 /** qnetd accepts no heartbeat interval above 120 s. */
 const witnessTimeoutMaxMs = 120_000;
+
+interface ConfOptions {
+  logs?: string;
+  links?: Links;
+  /** Set only while the token changes. */
+  formerTokensMs?: readonly number[] | undefined;
+}
 
 /**
  * `evicted` is a node in the policy that is currently not a member, or null. `logs` must be an existing
@@ -30,7 +41,7 @@ const witnessTimeoutMaxMs = 120_000;
 export function corosyncConf(
   policy: MscsPolicy,
   evicted: string | null = null,
-  { logs = "/var/log/corosync", links = linksOf(policy) }: { logs?: string; links?: Links } = {},
+  { logs = "/var/log/corosync", links = linksOf(policy), formerTokensMs }: ConfOptions = {},
 ): string {
   const nodes = policy.nodes
     .map((node, place) => ({ ...node, addresses: links.map((link) => link?.[place] ?? null) }))
@@ -47,12 +58,41 @@ export function corosyncConf(
       `token: ${tokenMs}`,
       `consensus: ${Math.round(tokenMs * consensusRatio)}`,
       `token_retransmits_before_loss_const: ${tokenRetransmits}`,
+      ...(tokenMs > shortHoldTokenMs ? [`hold: ${holdMaxMs}`] : []),
+      ...(formerTokensMs === undefined ? [] : pingLines(links, [...formerTokensMs, tokenMs])),
     ]),
     block("nodelist", nodes.flatMap(nodeLines)),
     block("quorum", ["provider: corosync_votequorum", ...quorumLines(policy, nodes.length)]),
     block("logging", ["to_logfile: yes", `logfile: ${logs}/corosync.log`, "to_syslog: yes", "timestamp: on"]),
     "",
   ].join("\n");
+}
+
+/** Ping timers that suit all of the tokens. By default, Corosync pings four times per token, and gives a link up after half of it. */
+function pingLines(links: Links, tokensMs: readonly number[]): string[] {
+  const timers = [
+    `knet_ping_interval: ${Math.floor(Math.min(...tokensMs) / 4)}`,
+    `knet_ping_timeout: ${Math.floor(Math.max(...tokensMs) / 2)}`,
+  ];
+  return links.flatMap((link, number) =>
+    link === null ? [] : nested("interface", [`linknumber: ${number}`, ...timers]),
+  );
+}
+
+/**
+ * The tokens other than `tokenMs` that a running Corosync still follows: that of its generated file, and those behind its ping
+ * timeouts. Agents up to 0.4 left the previous token's timers on one node.
+ */
+export function formerTokens(tokenMs: number, text: string, pingTimeoutsMs: readonly number[]): number[] {
+  const listedMs = Number(/^ {2}token: (\d+)$/m.exec(text)?.[1] ?? tokenMsMin);
+  const stale = pingTimeoutsMs.filter((ms) => ms !== Math.floor(tokenMs / 2)).map((ms) => 2 * ms);
+  return listedMs === tokenMs ? stale : [listedMs, ...stale];
+}
+
+/** An agent update adds the hold time. That is no reason to reload, because it matters only when a new token reloads both nodes anyway. */
+export function needsReload(before: string, after: string): boolean {
+  const withoutHold = (text: string): string => text.replace(/^ {2}hold: .*\n/m, "");
+  return withoutHold(before) !== withoutHold(after);
 }
 
 /** The section of a generated corosync.conf that qdevice reads, or an empty string if there is none. */

@@ -20,7 +20,7 @@ import {
 import { type CibFacts, cibFactsReader } from "../cib/facts.ts";
 import { type LinkState, readCfgTool } from "../corosync/cfgtool.ts";
 import { isForced } from "../corosync/forced-quorum.ts";
-import { readQdeviceTool } from "../corosync/qdevice-tool.ts";
+import { type QdeviceState, readQdeviceTool } from "../corosync/qdevice-tool.ts";
 import { type QuorumState, readQuorumTool } from "../corosync/quorum-tool.ts";
 import type { Execute } from "../machine/execute.ts";
 import { crmMonArguments, readCrmMon } from "./crm-mon.ts";
@@ -213,11 +213,7 @@ function localAddresses(): string[] {
 }
 
 /** The vote determines the state. The connection status only explains a missing vote. */
-function witnessView(
-  quorum: QuorumState | null,
-  qdevice: Awaited<ReturnType<typeof readQdevice>>,
-  node: string,
-): WitnessView {
+function witnessView(quorum: QuorumState | null, qdevice: QdeviceState | null, node: string): WitnessView {
   const votes = quorum?.witnessVotes ?? null;
   const isTls = qdevice?.isTls ?? null;
   if (votes !== false) return { votes, isTls, why: null };
@@ -249,7 +245,7 @@ export async function readLinks(run: Execute): Promise<LinkState[]> {
   return readCfgTool(done?.stdout ?? "");
 }
 
-async function readQdevice(run: Execute) {
+export async function readQdevice(run: Execute): Promise<QdeviceState | null> {
   const done = await run("corosync-qdevice-tool", ["-s", "-v"]).catch(() => null);
   return readQdeviceTool(done?.stdout ?? "");
 }

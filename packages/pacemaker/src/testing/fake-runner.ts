@@ -34,6 +34,7 @@ export class FakePacemakerRunner implements PacemakerRunner {
   members: number[] = [1, 2];
   quorate = true;
   isForced = false;
+  voteIntervalMs = 500;
   /** The links on which the other node is connected. */
   connected: number[] = [0, 1];
   units: Units = {
@@ -112,10 +113,19 @@ export class FakePacemakerRunner implements PacemakerRunner {
     return Promise.resolve({ isVoteSuspended: this.isForced, witness: null });
   }
 
+  async qdevice(): ReturnType<PacemakerRunner["qdevice"]> {
+    if (!this.running.has("corosync-qdevice")) return null;
+    return { state: "Connected", isConnected: true, isTls: true, voteIntervalMs: this.voteIntervalMs };
+  }
+
   links(): Promise<LinkState[]> {
     return Promise.resolve(
       this.connected.map((link) => ({ link, local: "", remote: "", peer: 2, isConnected: true })),
     );
+  }
+
+  pingTimeouts(): Promise<Map<number, number>> {
+    return Promise.resolve(new Map<number, number>());
   }
 
   reloadCorosync(): Promise<void> {
