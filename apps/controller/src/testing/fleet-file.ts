@@ -37,6 +37,10 @@ mscs:
 `;
 }
 
+/** A change for both nodes of the pair that a deployment does not have to watch. */
+export const withPowerWait = (seconds: number, yaml = fleetYaml()): string =>
+  yaml.replace("agent: fence_test,", `$& parameters: { power_wait: "${seconds}" },`);
+
 const addresses: Record<string, string> = {
   "web-1": "10.77.0.1",
   "web-2": "10.77.0.2",

@@ -175,6 +175,29 @@ describe("a deployment to a pair in maintenance", () => {
   });
 });
 
+describe("a change of the pair that leaves its groups as they are", () => {
+  const [first, second] = samplePair().nodes;
+  const running = seen(
+    "works",
+    ["disk", "ip", "db"].map((name) => sampleResourceView({ name })),
+  );
+
+  it.each<[Partial<MscsPolicy>, number]>([
+    [{ tokenMs: 5_000 }, 13_000],
+    [{ witness: null }, 4_200],
+    [{ nodes: [first, { ...second, address: "10.77.0.99" }] }, 4_200],
+  ])("%j works only after Corosync would have noticed a loss", (change, steadyMs) => {
+    const [watch] = watchesOf(pair(), pair(change));
+    expect(outcome(watch, [running, running], { steadyMs: steadyMs - 1 })).toBe("wait");
+    expect(outcome(watch, [running, running], { steadyMs })).toBe("working");
+  });
+
+  it("works at once if Corosync is not Bulkhead's to change", () => {
+    const [watch] = watchesOf(pair({ engine: "adopted" }), pair({ engine: "adopted", tokenMs: 5_000 }));
+    expect(outcome(watch, [running, running], { steadyMs: 0 })).toBe("working");
+  });
+});
+
 describe("a resource that is added to a group", () => {
   const [watch] = watchesOf(pair(), withExporter);
   const running = ["disk", "ip", "db"].map((name) => sampleResourceView({ name }));

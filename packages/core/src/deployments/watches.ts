@@ -1,6 +1,12 @@
 /** Which services a new policy can affect, and how long their checks take to give a verdict on it. */
 import { isSameJson } from "../fleet/index.ts";
-import { type MscsGroup, type MscsPolicy, type MscsResource, resourceType } from "../mscs/index.ts";
+import {
+  type MscsGroup,
+  type MscsPolicy,
+  type MscsResource,
+  memberLossMs,
+  resourceType,
+} from "../mscs/index.ts";
 import { isCovered, type NodePolicy } from "../plan/index.ts";
 import { detectionMs, probesOf, slowestDetectionMs } from "../probes/index.ts";
 import { addressesOf, overlaps, type PortRule, probesOwnPort, type WlbsPolicy } from "../wlbs/index.ts";
@@ -24,6 +30,8 @@ export interface Watch {
   resources: Record<string, "added" | "changed" | "kept">;
   /** Those that have probes. Absent if the group has none before or after the change. */
   probed?: string[];
+  /** The change reloads Corosync on each node, which can cost the pair a member or a vote. */
+  changesQuorum?: true;
 }
 
 /** For the timers of a busy host, and for its report to arrive. */
@@ -121,8 +129,12 @@ function verdictMs(rule: PortRule): number {
   return Math.max(detectionMs(rule), probesOwnPort(rule) ? 0 : listenerPeriodMs) + probeMarginMs;
 }
 
+const quorumOf = ({ tokenMs, nodes, witness }: MscsPolicy): object => ({ tokenMs, nodes, witness });
+
 function groupWatches(before: MscsPolicy | null, after: MscsPolicy): Watch[] {
   const isPairSame = before !== null && isSameJson({ ...before, groups: [] }, { ...after, groups: [] });
+  const changesQuorum =
+    before !== null && after.engine === "made" && !isSameJson(quorumOf(before), quorumOf(after));
   return after.groups.flatMap((group) => {
     const old = before?.groups.find(({ name, resources }) => name === group.name && resources.length > 0);
     if (group.resources.length === 0 || (isPairSame && isSameJson(old ?? null, group))) return [];
@@ -132,7 +144,8 @@ function groupWatches(before: MscsPolicy | null, after: MscsPolicy): Watch[] {
     );
     // Removing a resource can restart those that depended on it.
     const isSame = intervalsS.length === 0 && old?.resources.length === group.resources.length;
-    const settleMs = isSame ? 0 : Math.max(0, ...intervalsS) * 1000 + resourceMarginMs;
+    const checkMs = isSame ? 0 : Math.max(0, ...intervalsS) * 1000 + resourceMarginMs;
+    const settleMs = Math.max(checkMs, changesQuorum ? memberLossMs(after.tokenMs) : 0);
     // Each resource may have to stop and start.
     const restartMs = group.resources.reduce((sum, each) => sum + 2000 * timesOf(each).pendingTimeoutS, 0);
     const probed = group.resources.filter((each) => probesOf(each).length > 0);
@@ -146,6 +159,7 @@ function groupWatches(before: MscsPolicy | null, after: MscsPolicy): Watch[] {
         settleMs,
         timeoutMs: settleMs + Math.min(restartMs + slowestDetectionMs(probed), maxRestartMs),
         ...(hasProbes && { probed: probed.map(({ name }) => name) }),
+        ...(changesQuorum && { changesQuorum }),
         resources: Object.fromEntries(changes.map(([{ name }, change]) => [name, change])),
       },
     ];

@@ -8,6 +8,7 @@ import type { FailoverCause, FailoverRecord } from "../mscs/history/failovers.ts
 import { isOutOfConnections, outageOf, placeOf, servingNodes } from "../mscs/live/instances.ts";
 import type { ClusterView, GroupView } from "../mscs/live/view.ts";
 import { supportTypes } from "../mscs/resources/types.ts";
+import { memberLossMs } from "../mscs/time-limits.ts";
 import type { MscsGroup, MscsPolicy } from "../mscs/types.ts";
 import { detectionMs } from "../probes/index.ts";
 import { type SeenGroup, say } from "./group-texts.ts";
@@ -99,8 +100,8 @@ function judgeNode(
   { view, seen }: { view: ClusterView | null; seen: GroupView | undefined },
 ): NodeVerdict {
   const member = view?.nodes.find(({ name }) => name === node);
-  // Corosync needs the token and consensus timeouts to drop a node. After that, a silence is only the agent's.
-  const detectMs = 2.2 * tokenMs + 2_000;
+  // After this, a silence is only the agent's.
+  const detectMs = memberLossMs(tokenMs);
   const serving = seen ? servingNodes(seen) : [];
   const mayBeDead = serving.includes(node) && ageMs > missedReportsMs && ageMs <= detectMs;
   const finding = nodeFinding(cluster, member, seen);

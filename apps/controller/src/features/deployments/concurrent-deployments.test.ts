@@ -4,7 +4,7 @@ import type { Refusal } from "@bulkhead/core/fleet";
 import type { ToController } from "@bulkhead/protocol";
 import { beforeAll, describe, expect, it } from "vitest";
 import { commandLine } from "../../testing/command-line.ts";
-import { fleetYaml, mailNodes, twoPairsYaml } from "../../testing/fleet-file.ts";
+import { fleetYaml, mailNodes, twoPairsYaml, withPowerWait } from "../../testing/fleet-file.ts";
 import { must } from "../../testing/rig.ts";
 import { wlbsStatus } from "../../testing/statuses.ts";
 import { eventually, startStory } from "../../testing/story.ts";
@@ -25,8 +25,6 @@ beforeAll(async () => {
 const refusal: Refusal = { rule: "R3", severity: "error", objects: [], message: "m", reason: "r", cure: "c" };
 const file = (port: number, host = 50) =>
   fleetYaml({ groupIp: `10.77.0.${host}` }).replace("ports: 80", `ports: ${port}`);
-const withToken = (yaml: string, ms: number) =>
-  yaml.replace("    witness:", `    tokenMs: ${ms}\n    witness:`);
 const plan = async (who: Visitor, yaml: string, only: string[] = []) =>
   (await who.mutate<PlanView>("plans.create", { yaml, only })).data;
 const send = (who: Visitor, { id, hash }: PlanView) =>
@@ -71,7 +69,7 @@ describe("a rollout to web that has stopped at its first host", () => {
   it("stays stopped when the controller restarts while another lane runs", async () => {
     const answer = delayAnswers("db-1");
     story.agent("web-1").refuseWith = refusal;
-    const deployment = await start(root, withToken(file(666), 2000));
+    const deployment = await start(root, withPowerWait(2, file(666)));
     await eventually(async () => expect((await view(deployment)).why).toContain("web-1 refused"));
     story.agent("web-1").refuseWith = null;
     await restart("web-1");
@@ -139,7 +137,7 @@ describe("a rollout to web that has stopped at its first host", () => {
 describe("deployments to different clusters", () => {
   it("run concurrently, even if both were planned on the same revision", async () => {
     const answer = delayAnswers("db-1");
-    const yaml = withToken(file(81, 52), 2500);
+    const yaml = withPowerWait(3, file(81, 52));
     const plans = await Promise.all([
       plan(root, yaml, ["data"]),
       plan(root, yaml, ["web"]),
@@ -149,7 +147,7 @@ describe("deployments to different clusters", () => {
     expect(await ended(web.data)).toMatchObject({ state: "done", nodes: { length: 3 } });
     expect((await send(root, plans[2])).rule).toBe("B-stale-plan");
     // Deploying the whole file does not disturb the running rollout either.
-    expect((await story.rig.deploy(withToken(file(83, 52), 2500))).nodes).toHaveLength(3);
+    expect((await story.rig.deploy(withPowerWait(3, file(83, 52)))).nodes).toHaveLength(3);
     expect((await view(data.data)).state).toBe("running");
     answer();
     expect(await ended(data.data)).toMatchObject({ state: "done", why: null });
@@ -270,7 +268,7 @@ describe("deployments to the same cluster", () => {
   it("reach a pair although a front host refuses to leave its cluster", async () => {
     story.agent("web-3").refuseWith = refusal;
     const { state, nodes } = await ended(
-      await start(root, withToken(file(88), 7000).replace(/ *web-3:.*\n/, "")),
+      await start(root, withPowerWait(7, file(88)).replace(/ *web-3:.*\n/, "")),
     );
     expect(state).toBe("refused");
     expect(nodes.filter((row) => row.state === "accepted").map(({ node }) => node)).toEqual(["db-1", "db-2"]);
@@ -293,7 +291,7 @@ it("a running pair is deployed while one node is offline and the other's agent r
   await eventually(async () =>
     must(!(await isOnline("db-1")) && !(await isOnline("db-2")), "both are offline"),
   );
-  const deployment = await start(root, withToken(fleetYaml(), 2000), ["data"]);
+  const deployment = await start(root, withPowerWait(2, fleetYaml()), ["data"]);
   story.agent("db-1").connect();
   const { state, nodes } = await ended(deployment);
   expect([state, ...nodes.map((node) => node.state)]).toEqual(["done", "accepted", "offline"]);

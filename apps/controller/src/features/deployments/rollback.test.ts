@@ -326,6 +326,22 @@ describe("on a pair", () => {
     expect(await file()).toBe(good);
   });
 
+  it("a new timing that stops the group a moment after the second node has it is rolled back", async () => {
+    report("online", online);
+    const [first, second] = [sentTo("db-2"), sentTo("db-1")];
+    const id = await start(good.replace("    witness:", "    tokenMs: 30000\n    witness:"));
+    await eventually(() => expect(sentTo("db-1")).toBe(second + 1));
+    const sentAt = Date.now();
+    await eventually(() => expect(Date.now() - sentAt).toBeGreaterThan(10_000));
+    report("failed", [...online.slice(0, 2), { ...online[2], ...failure }]);
+    await eventually(() => expect(sentTo("db-2")).toBe(first + 2));
+    report("online", online);
+    expect(await story.rig.ended(id)).toMatchObject({
+      services: [{ name: "sql", result: "harmed" }],
+      rollbacks: [{ cluster: "data", state: "done" }],
+    });
+  });
+
   it("a new resource that cannot start fails the deployment with its log, and is kept", async () => {
     report("online", online);
     const yaml = `${good}          exporter: { type: genericService, unit: exporter.service }\n`;

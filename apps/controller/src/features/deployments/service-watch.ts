@@ -106,7 +106,7 @@ export class ServiceWatch {
     this.#isLastWave = true;
     for (const subject of this.#subjects) {
       if (subject.isEarly || subject.isDeferred) subject.acceptedAt = null;
-      if (subject.watch.probed) subject.activity = null;
+      if (needsBothNodes(subject.watch)) subject.activity = null;
     }
   }
 
@@ -132,9 +132,7 @@ export class ServiceWatch {
         ? { ...seen, state: "deferred", reason: verbatim(findingTexts["awaits-policy"]) }
         : seen;
       subject.isEarly = isEarly;
-      // A group's probes change only once its owner has the policy.
-      subject.isDeferred =
-        watch.tier === "wlbs" ? observation.state === "deferred" : watch.probed !== undefined;
+      subject.isDeferred = watch.tier === "wlbs" ? observation.state === "deferred" : needsBothNodes(watch);
       const key = activityOf(observation);
       if (subject.activity?.key !== key) subject.activity = { key, since: now };
       subject.verdict = judge({
@@ -237,6 +235,10 @@ export class ServiceWatch {
     return getOwn(services, watch.name) ?? null;
   }
 }
+
+/** A group's probes change only once its owner has the policy, and each node reloads Corosync. */
+const needsBothNodes = ({ probed, changesQuorum }: Watch): boolean =>
+  probed !== undefined || changesQuorum === true;
 
 const verdictOf = ({ verdict = null, outsideVerdict }: Subject): Verdict | null =>
   outsideVerdict ?? (verdict === "wait" ? null : verdict);

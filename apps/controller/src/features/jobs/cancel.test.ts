@@ -2,7 +2,7 @@
 import type { DeploymentView, JobView } from "@bulkhead/api";
 import { beforeAll, describe, expect, it } from "vitest";
 import { commandLine } from "../../testing/command-line.ts";
-import { fleetYaml } from "../../testing/fleet-file.ts";
+import { fleetYaml, withPowerWait } from "../../testing/fleet-file.ts";
 import { eventually, startStory } from "../../testing/story.ts";
 import { Visitor } from "../../testing/visitor.ts";
 import {
@@ -16,7 +16,6 @@ import {
   pausedUpdate,
   startDeployment,
   updateCommands,
-  withToken,
 } from "./testing/paused-jobs.ts";
 
 const story = startStory();
@@ -111,7 +110,7 @@ describe("canceling a deployment", () => {
       await userWith("admin", ["web"]),
       await userWith("admin", ["data"]),
     ];
-    const both = await pausedDeployment(story, withPort(84, withToken(2000)), "web-1");
+    const both = await pausedDeployment(story, withPort(84, withPowerWait(2)), "web-1");
     expect((await operator.mutate("jobs.cancel", both)).rule).toBe("B-role");
     expect((await webAdmin.mutate("jobs.cancel", both)).rule).toBe("B-role-limit");
     expect(steps((await webAdmin.query<JobView>("jobs.get", both)).data)).toEqual([
@@ -120,7 +119,7 @@ describe("canceling a deployment", () => {
     both.unpause();
     expect(await finishedJob(story, both.id)).toMatchObject({ state: "done", message: null });
 
-    const own = await pausedDeployment(story, withToken(2000), "web-1");
+    const own = await pausedDeployment(story, withPowerWait(2), "web-1");
     expect((await dataAdmin.mutate("jobs.cancel", own)).status).toBe(404);
     expect((await dataAdmin.query<JobView[]>("jobs.list", { limit: 1 })).data[0]?.id).toBe(both.id);
     expect((await webAdmin.mutate("jobs.cancel", own)).status).toBe(200);

@@ -10,6 +10,7 @@ import { afterAll, beforeAll, expect, it, vi } from "vitest";
 import { backUp } from "../../command/backup/backup.ts";
 import { restore } from "../../command/backup/restore.ts";
 import { type ControllerProcess, startProcess } from "../../testing/controller-process.ts";
+import { withPowerWait } from "../../testing/fleet-file.ts";
 import { type Rig, rigOn } from "../../testing/rig.ts";
 import { eventually, storyOn } from "../../testing/story.ts";
 import {
@@ -24,7 +25,6 @@ import {
   pausedUpdate,
   spareNodes,
   updateCommands,
-  withToken,
 } from "./testing/paused-jobs.ts";
 
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 180_000 });
@@ -34,7 +34,7 @@ let database: TestDatabase;
 let root: string;
 let rig: Rig;
 let active: ControllerProcess;
-let tokenMs = 2000;
+let powerWaitS = 2;
 const story = storyOn(() => rig);
 const cleanups: (() => Promise<void>)[] = [];
 
@@ -84,10 +84,10 @@ afterAll(async () => {
 
 /** `replace` kills the active controller while all three jobs are paused, and switches to its successor. */
 async function finishAfter(replace: (rotation: JobView) => Promise<void>): Promise<void> {
-  tokenMs += 100;
+  powerWaitS += 1;
   const sent = story.agent("db-2").bundles.length;
   const update = await pausedUpdate(story);
-  const deployment = await pausedDeployment(story, withToken(tokenMs), "db-1");
+  const deployment = await pausedDeployment(story, withPowerWait(powerWaitS), "db-1");
   const rotation = await pausedRotation(story, "sign");
   const keyId = (await story.snapshot()).wlbs[0]?.keyRotation?.keyId ?? 0;
   const hosts = ["web-1", "web-2", "web-3"].map((name) => story.agent(name));
@@ -104,7 +104,9 @@ async function finishAfter(replace: (rotation: JobView) => Promise<void>): Promi
       state: "done",
     });
   expect(await rig.ended(deployment.id)).toMatchObject({ state: "done", why: null });
-  expect(story.agent("db-2").bundles.slice(sent)).toMatchObject([{ policy: { mscs: { tokenMs } } }]);
+  expect(story.agent("db-2").bundles.slice(sent)).toMatchObject([
+    { policy: { mscs: { fencing: { parameters: { power_wait: `${powerWaitS}` } } } } },
+  ]);
   for (const host of hosts) expect(keyHistory(host).slice(-3)).toEqual([add, sign, `${keyId}`]);
   expect((await story.snapshot()).wlbs[0]?.keyRotation).toMatchObject({
     keyId,

@@ -6,7 +6,7 @@ import { secretReference as ref } from "@bulkhead/core/secrets";
 import { openDatabase, readCopy, runningPostgres } from "@bulkhead/db";
 import { beforeAll, describe, expect, it } from "vitest";
 import { commandLine } from "../../testing/command-line.ts";
-import { mailNodes, twoPairsYaml } from "../../testing/fleet-file.ts";
+import { mailNodes, twoPairsYaml, withPowerWait } from "../../testing/fleet-file.ts";
 import type { Outputs } from "../../testing/rig.ts";
 import { mscsStatus, ruleView, wlbsStatus } from "../../testing/statuses.ts";
 import { eventually, startStory } from "../../testing/story.ts";
@@ -229,7 +229,7 @@ describe("a named secret", () => {
   });
 
   it("keeps its deployed value in an undo, and stays out of its comment", async () => {
-    await deploy(yaml.replace("    witness:", "    tokenMs: 5000\n    witness:"), root(), ["data"]);
+    await deploy(withPowerWait(5, yaml), root(), ["data"]);
     const [change] = (await root().query<DeploymentView[]>("deployments.list")).data;
     await root().mutate("secrets.set", { name: "db", value: "Named-5" });
     const { id: planId, hash } = (await root().mutate<PlanView>("deployments.planUndo", { id: change?.id }))

@@ -3,7 +3,7 @@ import type { DeploymentView, JobView, PlanView } from "@bulkhead/api";
 import { releaseName, type ToController } from "@bulkhead/protocol";
 import { expect } from "vitest";
 import type { FakeAgent } from "../../../testing/fake-agent.ts";
-import { addressOf, fleetYaml, mailNodes } from "../../../testing/fleet-file.ts";
+import { addressOf, mailNodes } from "../../../testing/fleet-file.ts";
 import { eventually, type Story } from "../../../testing/story.ts";
 import { servedRelease } from "../../agent-updates/served-release.ts";
 
@@ -22,9 +22,6 @@ export function newRelease(): string {
   if (!release) throw new Error("Build the agent first: node agents/node/build.mjs");
   return releaseName(release);
 }
-
-export const withToken = (ms: number): string =>
-  fleetYaml().replace("    witness:", `    tokenMs: ${ms}\n    witness:`);
 
 export async function joinSpareNodes(story: Story): Promise<void> {
   for (const name of spareNodes) {
