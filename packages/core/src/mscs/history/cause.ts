@@ -19,14 +19,12 @@ export interface CauseInput {
 
 /**
  * Returns the first match, in this order: a command, a reason for stopping, a restart, a problem on the
- * owner, anything else.
+ * owner, anything else. A command that was over moves a running group only if nothing else did.
  */
 export function causeOf(evidence: Evidence, input: CauseInput): Cause {
-  const found =
-    commandCause(evidence, input) ??
-    stopCause(evidence, input) ??
-    restartCause(evidence, input) ??
-    ownerCause(evidence, input);
+  const command = commandCause(evidence, input);
+  const event = stopCause(evidence, input) ?? restartCause(evidence, input) ?? ownerCause(evidence, input);
+  const found = evidence.act?.isLate && input.from !== null ? (event ?? command) : (command ?? event);
   return found ?? fallbackCause(evidence, input);
 }
 

@@ -159,3 +159,21 @@ it("does not attribute a failover to a pause that keeps the groups", () => {
   const drain = actOf({ ...pause, mode: "drain" }, 9_500, null);
   expect(failoversOf(seen(views, [drain]))).toMatchObject([{ cause: "pause", by: "anna" }]);
 });
+
+it.each([
+  ["db-2", {}, { cause: "failback", by: "anna" }],
+  ["db-1", {}, { cause: "unknown" }],
+  ["db-1", { state: "down" }, { cause: "node-lost" }],
+  ["db-2", { state: "down" }, { cause: "node-lost" }],
+  ["db-2", { isShuttingDown: true }, { laterCause: "node-shutdown" }],
+  ["db-2", { pause: "drain" }, { cause: "pause" }],
+] as const)("soon after a resume of %s, a group leaves db-1 with %o: %o", (name, owner, expected) => {
+  const resume = actOf({ verb: "resume", mode: "policy", object: { kind: "node", name } }, 9_000, 9_500);
+  const moved = group("online", "db-2");
+  const nodes = moved.nodes.map((node) => (node.name === "db-1" ? { ...node, ...owner } : node));
+  const views = [
+    [10_000, group("online", "db-1")],
+    [20_000, { ...moved, nodes }],
+  ] as const;
+  expect(failoversOf(seen(views, [resume]))).toMatchObject([expected]);
+});

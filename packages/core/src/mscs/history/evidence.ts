@@ -20,9 +20,15 @@ import { hasFailed, nodeState, taskFailures } from "./steps.ts";
 export interface Evidence {
   /**
    * A matching command known to this node. `leaves` is true if the command moves the group off its owner. `via` is
-   * the group that the command named, if this group only followed it.
+   * the group that the command named, if this group only followed it. `isLate` means that the group was stable after it.
    */
-  act: { verb: PairOperation["order"]["verb"]; by: string; leaves: boolean; via?: string } | null;
+  act: {
+    verb: PairOperation["order"]["verb"];
+    by: string;
+    leaves: boolean;
+    via?: string;
+    isLate?: true;
+  } | null;
   /** The owner is down or unclean. */
   lost: boolean;
   /** The node that fenced the owner. Empty if the owner was fenced by an unknown node. */
@@ -194,7 +200,13 @@ function matchingOperation(input: EvidenceInput): Evidence["act"] {
   const { order, by } = found;
   const named = namesOf(order).group;
   const isOther = order.object.kind !== "node" && order.object.kind !== "pair" && named !== input.group.name;
-  return { verb: order.verb, by, leaves: isLeaving(order), ...(isOther && { via: named }) };
+  return {
+    verb: order.verb,
+    by,
+    leaves: isLeaving(order),
+    ...(isOther && { via: named }),
+    ...(isOver(found, input.settled) && { isLate: true }),
+  };
 }
 
 /** The other groups whose moves, stops and failures this group follows. */
@@ -207,23 +219,21 @@ function leaders({ policy, view, group }: EvidenceInput): string[] {
 function explains(operation: PairOperation, input: EvidenceInput): boolean {
   const { group, settled, startedAt } = input;
   const { order, state, startedAt: given } = operation;
-  if (state === "refused" || isOver(operation, settled)) return false;
+  const canActLater = order.verb === "resume" || order.verb === "clear";
+  if (state === "refused" || (isOver(operation, settled) && !canActLater)) return false;
   if (startedAt - given > commandEffectMs || given - startedAt > clockSkewMs) return false;
   // Clearing failures can start an offline group, but never moves a running one.
   if (order.verb === "clear" && settled.owner !== null) return false;
   const { kind, name } = order.object;
   if (kind === "group" || kind === "resource")
     return [group.name, ...leaders(input)].includes(namesOf(order).group);
-  if (kind === "node") return order.verb === "resume" || (name === settled.owner && !isKeepingPause(order));
+  if (order.verb === "resume") return name !== settled.owner;
+  if (kind === "node") return name === settled.owner && !isKeepingPause(order);
   return order.verb === "clear";
 }
 
-/**
- * True if the group was stable after the operation, so any new change has another cause. A resume or clear
- * can take effect later.
- */
-function isOver({ endedAt, order }: PairOperation, settled: StableState): boolean {
-  if (order.verb === "resume" || order.verb === "clear") return false;
+/** True if the group was stable after the operation. */
+function isOver({ endedAt }: PairOperation, settled: StableState): boolean {
   return endedAt !== null && (settled.readAt ?? settled.at) > endedAt;
 }
 
