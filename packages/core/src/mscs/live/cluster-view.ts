@@ -7,7 +7,14 @@ import { gatewayAttribute, gatewayCheckId, resourceNameOf } from "../pacemaker/c
 import type { CrmMonData, CrmMonFailure, CrmMonNode, CrmMonResource } from "../pacemaker/crm-mon-data.ts";
 import { failureBanSuffix } from "../pacemaker/trial.ts";
 import { failureMessage, fencingView } from "./failure-messages.ts";
-import { bothSummary, instancesOf, isChanging, isOwnBan, replicatedSummary } from "./instance-view.ts";
+import {
+  bothSummary,
+  instancesOf,
+  isChanging,
+  isFailed,
+  isOwnBan,
+  replicatedSummary,
+} from "./instance-view.ts";
 import { attributeObservations, withObservations } from "./observations.ts";
 import { withoutReplacedCopies } from "./replaced-copies.ts";
 import type {
@@ -305,7 +312,7 @@ function warningOf(data: CrmMonData, { id, nodes }: CrmMonResource): Pick<Resour
 function resourceState(data: CrmMonData, resource: CrmMonResource): ResourceState {
   const isUnclean = (name: string) => data.nodes.some((node) => node.name === name && node.unclean);
   if (resource.nodes.some(isUnclean)) return "unknown";
-  if (resource.failed || resource.blocked || resource.nodes.length > 1) return "failed";
+  if (isFailed(data, resource) || resource.nodes.length > 1) return "failed";
   if (isChanging(resource)) return "pending";
   if (resource.active) return "online";
   // Without a coordinator or quorum, this node cannot know whether the peer is running the resource.

@@ -43,7 +43,7 @@ export function instancesOf(
       leavingInstance(data, resource, node.name);
     const isWanted = targetRole?.toLowerCase() !== "stopped";
     const state = running
-      ? runningState(running, node)
+      ? runningState(data, running, node)
       : stoppedState(data, node, isWanted && hasGivenUp(node.name));
     const instance = { node: node.name, state, ...reportedBy(node, id) };
     if (!clone.isPromotable) return running ? { ...instance, role: "copy" } : instance;
@@ -61,6 +61,27 @@ export function instancesOf(
 
 /** The result code of an operation that has not finished. */
 const unfinished = 193;
+const changingTasks: readonly string[] = ["start", "stop", "promote", "demote"];
+/** An operation that begins this soon after a failure is its recovery. */
+const recoveryBeginsMs = 10_000;
+
+/**
+ * A running operation overwrites the record of the previous one, which may have been the recovery from an old failure.
+ * Pacemaker then flags the resource as failed again, even in a planned move.
+ */
+export function isFailed(data: CrmMonData, { id, nodes, failed, blocked }: CrmMonResource): boolean {
+  if (blocked || !failed) return blocked;
+  const isIts = ({ resource, node }: { resource: string; node: string }): boolean =>
+    resource === id && nodes.includes(node);
+  const operations = data.operations.filter(isIts);
+  const begunAt =
+    operations.find(({ rc, task }) => rc === unfinished && changingTasks.includes(task))?.at ?? null;
+  if (begunAt === null) return true;
+  return data.failures.filter(isIts).some(({ at, task }) => {
+    const tookMs = operations.find((each) => each.at === at && each.task === task)?.execMs ?? 0;
+    return at === null || begunAt - (at + tookMs) <= recoveryBeginsMs;
+  });
+}
 
 /** Once its checks are canceled, crm_mon lists an instance that is being demoted or stopped without its node. */
 function leavingInstance(
@@ -86,9 +107,9 @@ function leavingInstance(
   };
 }
 
-function runningState(instance: CrmMonResource, node: CrmMonNode): ResourceState {
+function runningState(data: CrmMonData, instance: CrmMonResource, node: CrmMonNode): ResourceState {
   if (node.unclean) return "unknown";
-  if (instance.failed || instance.blocked) return "failed";
+  if (isFailed(data, instance)) return "failed";
   return isChanging(instance) ? "pending" : "online";
 }
 
