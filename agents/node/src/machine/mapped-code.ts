@@ -4,6 +4,8 @@ import { filesIn, orNull, textOf } from "./system-files.ts";
 
 /** File times come from a coarse clock. */
 const clockErrorMs = 1_000;
+/** PF_FORKNOEXEC among the flags in /proc/PID/stat. */
+const forkedFlag = 0x40;
 
 export class MappedCode {
   readonly #procPath: string;
@@ -45,12 +47,25 @@ export class MappedCode {
   mayHaveChanged(): boolean {
     // Kernel threads come and go, and have no command line.
     const isNewServer = (pid: string): boolean =>
-      !this.#scanned.has(pid) && textOf(`${this.#procPath}/${pid}/cmdline`) !== "";
+      !this.#scanned.has(pid) && textOf(`${this.#procPath}/${pid}/cmdline`) !== "" && !this.#isWorker(pid);
     return (
       this.#files === null ||
       [...this.#lasting].some(isNewServer) ||
       [...this.#files].some(([path, identity]) => fileAt(path)?.identity !== identity)
     );
+  }
+
+  /** A copy of a scanned server has the same code. PostgreSQL makes one for every session. */
+  #isWorker(pid: string): boolean {
+    const { name, parent, flags } = this.#statusOf(pid);
+    // A daemon is a copy too, but its parent has exited.
+    return (flags & forkedFlag) !== 0 && this.#scanned.has(parent) && this.#statusOf(parent).name === name;
+  }
+
+  #statusOf(pid: string): { name: string; parent: string; flags: number } {
+    const [, name = "", fields = ""] = /\((.*)\) (.*)/s.exec(textOf(`${this.#procPath}/${pid}/stat`)) ?? [];
+    const { 1: parent = "", 6: flags } = fields.split(" ");
+    return { name, parent, flags: Number(flags) };
   }
 }
 

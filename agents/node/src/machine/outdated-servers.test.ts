@@ -45,9 +45,10 @@ async function setUp(scanMs = 60_000) {
     }
     return scans;
   };
-  const start = (pid: string, commandLine: string): void => {
+  const start = (pid: string, commandLine: string, { parent = 1, flags = 0x400100 } = {}): void => {
     mkdirSync(join(folder, pid));
     writeFileSync(join(folder, pid, "cmdline"), commandLine);
+    writeFileSync(join(folder, pid, "stat"), `${pid} (${commandLine}) S ${parent} 7 7 0 -1 ${flags} 90 0\n`);
   };
   start("7", "nginx");
   // The second scan follows at 15 s, because the first one found only processes that may have just started.
@@ -72,6 +73,16 @@ it("scans within 15 s after a library is replaced or a server starts", async () 
   expect([await scansIn(15), await scansIn(60)]).toEqual([1, 0]);
   start("8", "postgres");
   expect([await scansIn(15), await scansIn(60)]).toEqual([1, 0]);
+});
+
+it.each([
+  ["a worker of a scanned server", 0, { name: "nginx", parent: 7, flags: 0x400140 }],
+  ["a server's new program", 1, { name: "nginx", parent: 7 }],
+  ["a daemon whose parent has exited", 1, { name: "redis", parent: 7, flags: 0x400140 }],
+])("after the start of %s, scans %i times", async (_, scans, { name, ...origin }) => {
+  const { scansIn, start } = await setUp();
+  start("8", name, origin);
+  expect(await scansIn(60)).toBe(scans);
 });
 
 it("scans again if a library changed during the scan, and always if it cannot see one", async () => {

@@ -22,13 +22,17 @@ export interface Survey {
   unsupported: string[];
 }
 
-/** Prints one line for each argument. An absolute path is a file; anything else is a file system type. */
+/**
+ * An absolute path is a file, and anything else a file system type. Prints a line for each argument, and then one for each file
+ * that exists. This runs all day, so one `stat` reads them all.
+ */
 const script = `for it; do
   case $it in
-    /*) echo $(stat -L -c '%f %u %d' -- "$it" 2>/dev/null) $([ ! -f "$it/PG_VERSION" ] || head -c 16 -- "$it/PG_VERSION") ;;
+    /*) if [ -f "$it/PG_VERSION" ]; then echo $(head -c 16 -- "$it/PG_VERSION"); else echo; fi ;;
     *) grep -qw -- "$it" /proc/filesystems || modprobe -qn -- "fs-$it" 2>/dev/null; echo $? ;;
   esac
-done`;
+done
+stat -L -c '%f %u %d|%n' -- "$@" 2>/dev/null || [ $? = 1 ]`;
 
 export async function survey(
   run: Execute,
@@ -38,16 +42,22 @@ export async function survey(
   const all = [...paths, ...types];
   const text = all.length === 0 ? "" : await executeOk(unsandboxed(run), ["sh", "-c", script, "sh", ...all]);
   const lines = text.split("\n");
+  const stats = new Map(
+    [...text.matchAll(/^(\w+ \d+ \d+)\|([^\n]*)/gm)].map(([, stat, path]) => [path, stat]),
+  );
   return {
     paths: new Map(
-      paths.flatMap((path, index) => (lines[index] ? [[path, readFact(lines[index])] as const] : [])),
+      paths.flatMap((path, index) => {
+        const stat = stats.get(path);
+        return stat ? [[path, readFact(stat, lines[index] || null)] as const] : [];
+      }),
     ),
     unsupported: types.filter((_, index) => lines[paths.length + index] !== "0"),
   };
 }
 
-function readFact(line: string): PathFact {
-  const [hex = "", uid, device, postgresVersion = null] = line.split(" ");
+function readFact(stat: string, postgresVersion: string | null): PathFact {
+  const [hex = "", uid, device] = stat.split(" ");
   const mode = Number.parseInt(hex, 16);
   const isDirectory = (mode & 0o170000) === 0o040000;
   return {
