@@ -21,6 +21,7 @@ import {
 import type { MulticastTransport, OpenMulticast, OpenUnicast } from "@bulkhead/net";
 import { HeartbeatCodec, type HeartbeatKey } from "@bulkhead/protocol";
 import type { Clock, Logger } from "@bulkhead/runtime";
+import { ClockSkews } from "./clock-skews.ts";
 import { DeferredHeartbeats, type ReceivedDatagram } from "./deferred-heartbeats.ts";
 import { RejectionCounter } from "./rejections.ts";
 import { SteadyWallClock } from "./steady-wall-clock.ts";
@@ -69,6 +70,7 @@ interface SocketAddress {
 export class HeartbeatChannel {
   readonly #options: HeartbeatChannelOptions;
   readonly #wallClock: SteadyWallClock;
+  readonly #skews: ClockSkews;
   readonly #unicast: UnicastHeartbeats | null;
   #codec: HeartbeatCodec | null = null;
   #endpoint: SocketAddress | null = null;
@@ -89,6 +91,7 @@ export class HeartbeatChannel {
   constructor(options: HeartbeatChannelOptions) {
     this.#options = options;
     this.#wallClock = new SteadyWallClock(options.clock);
+    this.#skews = new ClockSkews(options.clock);
     this.rejections = new RejectionCounter(options.clock, options.log);
     const { openUnicast: open, clock, log, onComplaint } = options;
     const onDatagram = (bytes: Uint8Array, from: string): void =>
@@ -255,7 +258,9 @@ export class HeartbeatChannel {
       // Duplicates are expected while two sockets are in use or a peer also sends unicast copies, so don't report them.
       const hasTwoPaths = this.#previous !== null || this.#unicast?.mayDuplicate(from) === true;
       const isLate = verdict.reason === "replayed" || verdict.reason === "reordered";
-      if (!isLate || !hasTwoPaths) this.rejections.record(verdict.reason, from, describeSkew(verdict));
+      const skew =
+        verdict.skewMs === undefined ? "" : describeSkew(this.#skews.estimate(from, verdict.skewMs));
+      if (!isLate || !hasTwoPaths) this.rejections.record(verdict.reason, from, skew);
       return null;
     }
     const { cluster } = verdict.message;
@@ -291,8 +296,6 @@ export class HeartbeatChannel {
 }
 
 /** Describes the clock skew between us and the sender of a stale heartbeat. */
-function describeSkew(verdict: { reason: string; skewMs?: number }): string {
-  const { skewMs } = verdict;
-  if (skewMs === undefined) return "";
+function describeSkew(skewMs: number): string {
   return `its clock is ${Math.abs(skewMs / 1000).toFixed(1)} s ${skewMs > 0 ? "ahead" : "behind"}`;
 }
