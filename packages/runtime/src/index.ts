@@ -1,4 +1,6 @@
 /** Building blocks for programs on a node: clock, logger, state file, loops, and the service module contract. */
+
+export * from "./after-exit.ts";
 export * from "./boot.ts";
 export * from "./clock.ts";
 export * from "./disk-usage.ts";

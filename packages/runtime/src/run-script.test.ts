@@ -20,6 +20,16 @@ function script(text: string): string {
 const run = (command: string, timeoutMs = 20_000, args: string[] = []) =>
   runScript({ command, args, timeoutMs, environment: { BULKHEAD_RULE: "web" } });
 
+test("keeps the output of scripts that exit at the same time", async () => {
+  const messages: string[] = [];
+  const repeat = async () => {
+    for (let count = 0; count < 10; count += 1)
+      messages.push((await run("/bin/echo", 20_000, ["up"])).message);
+  };
+  await Promise.all(Array.from({ length: 6 }, repeat));
+  expect(messages).toEqual(Array(60).fill("up"));
+});
+
 test("returns the exit code and last line, and passes arguments verbatim", async () => {
   const path = script('echo first; echo "$BULKHEAD_RULE $1" >&2; exit 3');
   expect(await run(path, 20_000, ["a b; c"])).toEqual({ exitCode: 3, message: "web a b; c" });

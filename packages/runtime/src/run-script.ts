@@ -5,6 +5,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { setPriority } from "node:os";
 import { type Account, findAccount } from "./accounts.ts";
+import { afterExit } from "./after-exit.ts";
 
 export const scriptEnvironment = {
   PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
@@ -79,7 +80,8 @@ function runAs(run: ScriptRun, account: Partial<Account>): Promise<ScriptResult>
     };
     const written = captureLastLine(child, run.onOutput);
     child.on("error", end);
-    child.on("exit", (exitCode, signal) => {
+    child.on("exit", () => clearTimeout(limit));
+    afterExit(child, (exitCode, signal) => {
       const message = signal === null ? written() : `killed by ${signal}`;
       end({ exitCode, message: message || `exit code ${exitCode}` });
     });

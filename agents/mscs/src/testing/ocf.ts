@@ -7,6 +7,7 @@ import { mkdtempSync, rmdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { afterExit } from "@bulkhead/runtime";
 
 export interface OcfResult {
   code: number;
@@ -55,8 +56,7 @@ export function runOcf(name: string, action: string, options: OcfOptions): Promi
   child.stderr.on("data", (chunk: Buffer) => (output.stderr += chunk.toString("utf8")));
   return new Promise((resolve, reject) => {
     child.on("error", reject);
-    // Do not wait for `close`, because a server started by the agent may keep its output open indefinitely.
-    child.on("exit", (code) => {
+    afterExit(child, (code) => {
       rmdirSync(directory);
       const reason = /^ocf-exit-reason:(.*)$/m.exec(output.stderr)?.[1] ?? "";
       resolve({ code: code ?? -1, stdout: output.stdout, reason });
