@@ -55,6 +55,8 @@ class UpgradeServer implements LinkServer {
   handleUpgrade(request: IncomingMessage, socket: Duplex, head: Buffer): boolean {
     if ((request.url ?? "").split("?")[0] !== this.#options.path) return false;
     if (this.connectionCount >= (this.#options.connectionsMax ?? 1024)) {
+      // After an upgrade request, the HTTP server no longer handles the socket's errors.
+      socket.on("error", () => socket.destroy());
       socket.end("HTTP/1.1 503 Service Unavailable\r\nRetry-After: 5\r\nConnection: close\r\n\r\n");
       return true;
     }

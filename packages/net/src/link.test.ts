@@ -165,6 +165,22 @@ test("a full server responds with 503 and the client keeps trying", async () => 
   expect(agent.reasons[0]).toContain("503");
 });
 
+test("a full server survives a reset by the client that it refuses", async () => {
+  const http = await listen({ port: 0, host: "127.0.0.1" });
+  const link = createLinkServer({ path: "/agent/link", connectionsMax: 0, onConnection() {} });
+  cleanUps.push(() => link.close());
+  const raw = connect((http.address() as AddressInfo).port, "127.0.0.1");
+  const hadError = new Promise((resolve) =>
+    http.on("upgrade", (_request, socket) => {
+      socket.on("close", resolve);
+      raw.resetAndDestroy();
+    }),
+  );
+  link.attach(http);
+  raw.write("GET /agent/link HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\r\n");
+  expect(await hadError).toBe(true);
+});
+
 test("non-WebSocket URLs are rejected immediately", () => {
   const rest = { onOpen() {}, onFrame() {}, onClose() {} };
   expect(() => createLinkClient({ urls: [], ...rest })).toThrow("at least one");
