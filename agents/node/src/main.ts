@@ -170,7 +170,7 @@ program
     const removed = await uninstall({ paths, isForced: force, loadModule });
     if (!removed.ok) return fail(removed.problem);
     writeLine(["Removed:", ...removed.value.map((path) => `  ${path}`)].join("\n"));
-    if (identity.ok) writeLine(`Now revoke node ${identity.value.node} in the console, under Nodes.`);
+    if (identity.ok) writeLine(`Now revoke node ${identity.value.node} in the console, under Machines.`);
   });
 
 program

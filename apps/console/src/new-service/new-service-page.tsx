@@ -141,7 +141,9 @@ function Questions({ site }: { site: Site }): ReactNode {
       <MachineCheckboxes
         name="machines"
         label="Which machines?"
-        help={site.machines.length === 0 ? "No machine is enrolled. Begin under Nodes." : machineHelp[kind]}
+        help={
+          site.machines.length === 0 ? "No machine is enrolled. Begin under Machines." : machineHelp[kind]
+        }
         machines={site.machines}
         role={{ kind: tierOf(kind), cluster: "" }}
         whyNot={(machine, role) => whyUnsuited(machine, role.kind)}

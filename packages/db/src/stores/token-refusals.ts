@@ -26,7 +26,7 @@ export function machinesText(machines: number): string {
 
 function newTokenFix({ node }: Token): string {
   const [whose, argument] = node === null ? ["", "--machines N"] : [` for ${node}`, node];
-  return `Create a new token${whose} (under Nodes in the console, or with "bulkhead nodes token ${argument}") and run the install command again.`;
+  return `Create a new token${whose} (under Machines in the console, or with "bulkhead nodes token ${argument}") and run the install command again.`;
 }
 
 const otherNameFix = "Change the host name, or run the install command with BULKHEAD_NAME=NAME.";
@@ -35,7 +35,7 @@ export function tokenUnknown(): Refusal {
   return refusal("B-enrolment-token", null, {
     message: "Unknown enrollment token",
     reason: "It was not copied completely, or it was issued by another controller.",
-    cure: 'Copy the token again, or create a new one (under Nodes in the console, or with "bulkhead nodes token NAME").',
+    cure: 'Copy the token again, or create a new one (under Machines in the console, or with "bulkhead nodes token NAME").',
   });
 }
 

@@ -87,7 +87,7 @@ const say = defineMessages({
       about: [at.interface],
       message: `Virtual IP ${address} of ${render(owner)} is an address of node ${name} (${at.interface})`,
       reason: "Clients would reach that node instead of the cluster, or the node would become unreachable.",
-      cure: `If ${name} no longer exists, revoke it under Nodes. If nothing on it uses the address, remove the address there. Otherwise choose a free virtual IP.`,
+      cure: `If ${name} no longer exists, revoke it under Machines. If nothing on it uses the address, remove the address there. Otherwise choose a free virtual IP.`,
     }),
   "same-fence-target": (device: Device, other: Device) => {
     const plug = device.plugs.find((one) => other.plugs.includes(one));

@@ -6,7 +6,7 @@ import type { Intent, Inventory } from "../types.ts";
 
 const say = defineMessages({
   "not-enrolled": (node: string, suggestion: string | null) => {
-    const token = `create an enrollment token for ${node} under Nodes and run the install command on the machine`;
+    const token = `create an enrollment token for ${node} under Machines and run the install command on the machine`;
     return refusal("B-not-enrolled", [["node", node]], {
       message: `Node ${node} is not enrolled${suggestion === null ? "" : `; did you mean ${suggestion}?`}`,
       reason:
