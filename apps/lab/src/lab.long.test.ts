@@ -184,6 +184,7 @@ describe.skipIf(!possible.possible)(
 
     it("kills a command that times out, and can still power off the node", async () => {
       const timedOut = await ask({ verb: "exec", node: "web-2", argv: ["sleep", "1000"], timeoutMs: 1000 });
+      expect(timedOut["stderr"]).toContain("The command timed out after 1 s.");
       expect(timedOut["code"]).not.toBe(0);
       // An orphaned process must not keep the namespace from exiting.
       await inNode("web-2", "sh", "-c", "setsid sleep 1000 > /dev/null 2>&1 &");

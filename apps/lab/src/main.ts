@@ -127,7 +127,8 @@ command("exec", "run a command on a node")
   .argument("<argv...>")
   .passThroughOptions()
   .action(async (node: string, argv: string[], options: DataOption) => {
-    const answer = await requestLab(options.data, { verb: "exec", node, argv });
+    // Installing a role's packages can take longer than the default of a minute.
+    const answer = await requestLab(options.data, { verb: "exec", node, argv, timeoutMs: 480_000 });
     if (!answer.ok) throw new Error(String(answer["error"]));
     process.stdout.write(String(answer["stdout"]));
     process.stderr.write(String(answer["stderr"]));

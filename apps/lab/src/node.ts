@@ -192,9 +192,12 @@ export function createLabNode(options: LabNodeOptions) {
     return found.length;
   }
 
-  function exec(argv: string[], input?: string, timeoutMs = 60_000): Promise<RunResult> {
+  async function exec(argv: string[], input?: string, timeoutMs = 60_000): Promise<RunResult> {
     if (running === null) throw new Error(`${spec.name} is off. Use heal ${spec.name} to power it on.`);
-    return run([...enter(running.pid, timeoutMs), ...argv], { input, env: baseEnvironment });
+    const deadline = performance.now() + timeoutMs;
+    const result = await run([...enter(running.pid, timeoutMs), ...argv], { input, env: baseEnvironment });
+    if (result.code === 0 || performance.now() < deadline) return result;
+    return { ...result, stderr: `${result.stderr}The command timed out after ${timeoutMs / 1000} s.\n` };
   }
 
   /** A frozen node cannot be queried, so its units keep their last known states. */
