@@ -38,7 +38,7 @@ describe.skipIf(!canBuildSegments())("local clients", () => {
       });
       await host.ask("set", plane, 60_000);
       // The serving host must be able to resolve the standby's address on its own.
-      host.sh("ip neigh flush all");
+      host.forgetMachines();
     }
   }
   const thirdServes = [MARK.foreign, MARK.foreign, MARK.owned];

@@ -150,7 +150,7 @@ describe.skipIf(!canBuildSegments()).each(modes)("%s", (mode) => {
   });
 
   test("a neighbor request from the VIP never reveals the NIC's own MAC", async () => {
-    for (const host of hosts) host.sh("ip neigh flush all; ip -6 neigh flush all");
+    for (const host of hosts) host.forgetMachines();
     await client.ask("dial", vip4, 80, { count: 30 });
     await client.ask("dial", vip6, 80, { count: 30 });
     expect(neighbor(vip4)).toBe(clusterMacs[mode] ?? hosts[0]!.mac);

@@ -60,6 +60,14 @@ export class Machine {
   }
 
   /**
+   * Forgets the MACs of the other machines. It leaves out the VIPs, which start at 100: a host that announces one adds
+   * and deletes its entry, and a flush fails if an entry that it has listed is gone.
+   */
+  forgetMachines(): void {
+    this.sh("set -e; for to in 10.9.0.0/26 fd09::/122 fe80::/10; do ip neigh flush to $to; done");
+  }
+
+  /**
    * Starts `testing/PROGRAM.ts` in the namespace, or `PROGRAM.ts` for an absolute path. `editor` replaces nft with
    * `testing/editors/EDITOR.sh`, and `may` restricts the program to those capabilities.
    */
