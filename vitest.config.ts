@@ -5,7 +5,9 @@ import { defineConfig, type TestProjectConfiguration } from "vitest/config";
 const root = import.meta.dirname;
 const all = ["{agents,apps,packages}/*/src/**/*.{test,fuzz}.ts", "scripts/**/*.test.ts"];
 const long = process.env["BULKHEAD_LONG"] === "1" ? [] : ["**/*.long.test.ts"];
-const never = ["**/node_modules/**", "**/out/**", "**/dist/**", ...long];
+/** Vitest does not pass `--exclude` on to projects. */
+const excluded = process.argv.flatMap((argument) => /^--exclude=(.+)/.exec(argument)?.[1] ?? []);
+const never = ["**/node_modules/**", "**/out/**", "**/dist/**", ...long, ...excluded];
 
 const startsController = /\/(rig|story|controller-process|job-simulation)\.ts"|\bstartController\(/;
 

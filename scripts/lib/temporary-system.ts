@@ -30,15 +30,17 @@ interface ProgramRun {
   startArguments: string[];
 }
 
-/** Starts the product, runs a program against it and stops everything. Returns the program's exit code. */
+/** Starts the product, runs a program against it and stops everything. Returns the program's exit code. A failure keeps the nodes' disks. */
 export async function runOnTemporarySystem({ program, args, startArguments }: ProgramRun): Promise<number> {
   const work = fs.mkdtempSync(
     path.join(fs.existsSync("/var/tmp") ? "/var/tmp" : os.tmpdir(), "bulkhead-run-"),
   );
   let system: Child | null = null;
+  let code = 0;
   const end = async () => {
     await system?.stop(60_000);
-    fs.rmSync(work, { recursive: true, force: true });
+    if (code === 1) print(`\n  Data and logs are in ${work}.`);
+    else fs.rmSync(work, { recursive: true, force: true });
   };
   stopOnSignals(end);
   try {
@@ -53,7 +55,8 @@ export async function runOnTemporarySystem({ program, args, startArguments }: Pr
       BULKHEAD_URL: facts.url,
       BULKHEAD_SETUP_URL: facts.setupUrl,
     };
-    return await runProgram(["--disable-warning=ExperimentalWarning", program, ...args], env);
+    code = await runProgram(["--disable-warning=ExperimentalWarning", program, ...args], env);
+    return code;
   } finally {
     await end();
   }

@@ -75,6 +75,8 @@ describe.skipIf(!canRunScenarios).each(scenarios)(
         WLBS_MODE: mode,
         WLBS_PARTITIONS: [whileOpen, whileClosed].join(" ").trim(),
       })) as ScenarioResults;
+      // Otherwise the tests below would blame the firewall, or pass with fewer hosts.
+      expect(results).not.toHaveProperty("boot.failed");
     }, 600_000);
 
     test.each(["one", "all but one", "all", "another", "none"] as const)(

@@ -71,7 +71,8 @@ export async function inject(subject: Subject, fault: Fault, outcome: Outcome): 
   const node = await nodeOf(subject);
   const [cause, repair] = scriptsOf(subject)[fault];
   if (fault === "lossy link") await waitUntilChecked(service);
-  if (outcome === "recovered") await waitForTrials();
+  // A full disk can end a server: Redis exits if its log needs another block.
+  if (outcome === "recovered" || fault === "full disk") await waitForTrials();
   onTestFinished(async () => {
     await inNode(node, ["sh", "-c", repair]);
     await lab({ verb: "heal", node });
@@ -100,7 +101,7 @@ export async function inject(subject: Subject, fault: Fault, outcome: Outcome): 
   );
 }
 
-/** The faults that need no restart come first, because a new resource is still on trial. */
+/** A stalled disk needs no restart and comes first, because a new resource is still on trial. */
 const order: Fault[] = ["stalled disk", "full disk", "lossy link", "dead", "replaced code", "hung"];
 
 /** `more` adds tests that run before the subject gets its probe. */

@@ -231,7 +231,7 @@ describe.skipIf(!tiers.includes("front") || process.getuid?.() !== 0)(
       await onBoth("sed -i 's/^virtual_router_id 78/&\\nnopreempt/' /etc/keepalived/keepalived.conf");
       await importAndDeploy();
       await untilReported(["master", "master"]);
-      await expectCommand(0, /rule other back to web-2.*web now has/s, "wlbs", "switch", "web", "--yes");
+      await expectCommand(0, /web\/other back to web-2.*web now has/s, "wlbs", "switch", "web", "--yes");
       expect([await answerTo("client"), await answerTo("client", second)]).toEqual(both);
     });
   },

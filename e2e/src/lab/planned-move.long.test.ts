@@ -76,7 +76,7 @@ describe.skipIf(!tiers.includes("back"))("a group's addresses", { timeout: 300_0
     const added = await until("the nodes to report their addresses", () => applyEdited(withIpv6));
     expect(added).toMatchObject({ state: "done" });
     // Until then, the new address starts after the database.
-    const hasPassed = async () => !(await mscs("show", "data")).includes("on trial") || sleep(2_000, null);
+    const hasPassed = async () => !(await mscs("show", "data")).includes("(on trial)") || sleep(2_000, null);
     await until("the address to pass its trial", hasPassed, 150_000);
     await settle();
   }, 300_000);

@@ -137,7 +137,7 @@ describe.skipIf(!tiers.includes("back"))("a disk without quickMount", { timeout:
     // A move does not wait for a resource on trial.
     await expect
       .poll(() => mscs("show", "data"), { timeout: 150_000, interval: 2_000 })
-      .not.toContain("on trial");
+      .not.toContain("(on trial)");
     const output = await mscs("move", "data:sql");
     await apply((yaml) => yaml.replace(/^ +picky: .*\n/m, ""));
     for (const each of nodes)

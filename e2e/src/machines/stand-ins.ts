@@ -77,6 +77,8 @@ pg_dropcluster --stop $(ls /etc/postgresql) main
 for programs in /usr/lib/postgresql/*/bin; do mv $programs $programs.real; ln -sf $programs.real/* /usr/bin; done
 rm -rf /etc/postgresql
 install -d -m 700 -o postgres -g postgres /var/lib/pgsql /var/lib/pgsql/data
+# The package's su has started a user manager, which would block usermod.
+systemctl stop user@$(id -u postgres)
 usermod -d /var/lib/pgsql postgres`,
   chores: [
     "nmcli connection up service",

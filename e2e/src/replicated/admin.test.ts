@@ -39,7 +39,16 @@ beforeEach(async () => {
   ({ primary, replica } = await protectedPair());
   await saveSettings();
 });
-afterEach(restoreSettings);
+afterEach(async () => {
+  // Commits continue before a lost node is fenced, which would cut its power again during the cleanup.
+  await expect.poll(nodesWithoutPower, patience).toEqual([]);
+  await restoreSettings();
+});
+
+async function nodesWithoutPower() {
+  const status = (await lab({ verb: "status" })) as { nodes: { name: string; power: string }[] };
+  return status.nodes.filter(({ power }) => power !== "on").map(({ name }) => name);
+}
 
 const unique = () => `row ${Date.now()}`;
 const startTime = (node: string) => sql(node, "SELECT pg_postmaster_start_time()");

@@ -69,6 +69,7 @@ async function installLabPrograms(): Promise<true> {
     "fencing",
   );
   await installPrograms({ "iptables-nft": "iptables" }, "a container's forwarded port");
+  await installPrograms({ ping: "iputils-ping" }, "a group's gateway check");
   return true;
 }
 
@@ -90,6 +91,8 @@ function integration(name: string, title: string, args: readonly string[]): Part
 }
 
 const [randomJobs, comparison] = ["approved-work.test.ts", "keepalived.lab.test.ts"];
+/** Each starts 32 agents, which need the whole machine. */
+const largeClusters = ["sizes.lab.long.test.ts", "blocked-heartbeats.lab.test.ts"];
 const shards = [1, 2, 3];
 const replicatedLab = { folder: "replicated", pairs: "replicated" };
 const plannedLab = { folder: "planned", pairs: "replicated" };
@@ -155,12 +158,13 @@ export const slices: readonly Part[] = [
       `Controllers, resource agents and packets, ${shard} of ${shards.length}`,
       [
         `--shard=${shard}/${shards.length}`,
-        ...[randomJobs, comparison].map((file) => `--exclude=**/${file}`),
+        ...[randomJobs, comparison, ...largeClusters].map((file) => `--exclude=**/${file}`),
       ],
     ),
   ),
   integration("random-jobs", "Jobs among random commands and faults", [randomJobs]),
   integration("import", "Configurations under keepalived and under their import", [comparison]),
+  integration("front-sizes", "Clusters of up to 32 hosts", ["--no-file-parallelism", ...largeClusters]),
   inLab("front-commands", "Commands, port lists and the API", [
     "front-commands",
     "port-lists.long",
@@ -181,6 +185,7 @@ export const slices: readonly Part[] = [
     "pair-recovery.long",
   ]),
   inLab("pair-moves", "Addresses and disks in a move", ["planned-move.long", "shared-disk.long"]),
+  inLab("pair-timing", "Changes of a running pair's timers", ["pair-timing.long"]),
   inLab("pair-resources", "Clones, and resources on trial", ["clones.long", "resource-trial.long"]),
   inLab("fencing", "Fence devices", ["fencing.long"]),
   ofCoverage("port-rule", "a port rule", { ping: "iputils-ping" }),
