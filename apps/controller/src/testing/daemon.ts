@@ -1,9 +1,9 @@
 /** Runs a server from a system package on a local port until the test ends. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { type AddressInfo, connect, createServer } from "node:net";
-import { onTestFinished } from "vitest";
+import { expect, onTestFinished } from "vitest";
 import { eventually } from "./story.ts";
 
 export async function freePort(): Promise<number> {
@@ -25,7 +25,12 @@ export interface Daemon {
   signal(name: NodeJS.Signals): void;
 }
 
-export async function daemon(program: string, words: (port: number) => string[]): Promise<Daemon> {
+/** `readyFile`: the server must have written to it before anything connects. */
+export async function daemon(
+  program: string,
+  words: (port: number) => string[],
+  readyFile?: string,
+): Promise<Daemon> {
   const port = await freePort();
   let child: ChildProcess | undefined;
   const end = async (signal: NodeJS.Signals) => {
@@ -37,6 +42,7 @@ export async function daemon(program: string, words: (port: number) => string[])
     async start() {
       child = spawn(installed(program), words(port), { stdio: "ignore" });
       await eventually(async () => {
+        if (readyFile) expect(statSync(readyFile).size).toBeGreaterThan(0);
         const socket = connect(port, "127.0.0.1");
         await once(socket, "connect");
         socket.destroy();
