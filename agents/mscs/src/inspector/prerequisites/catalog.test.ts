@@ -30,6 +30,13 @@ it.each([
   },
 );
 
+it("names every kind of missing prerequisite in one refusal", async () => {
+  const lacking = { ...withDisk, fencing: { agent: "fence_not_there", parameters: {}, nodes: {} } };
+  const missing = async (programs: readonly string[]) => programs.filter((name) => /fence_|fuser/.test(name));
+  for (const running of [null, policy])
+    await expect(checkPairNode(lacking, missing, running)).rejects.toThrow(/fence_not_there.*psmisc/);
+});
+
 it("names bash for a replicated database, whose lease is renewed by it", async () => {
   const resources = [{ ...sampleCommon, type: "replicatedPostgresql", name: "db" }] as never;
   const found = await missingHelperPrograms(

@@ -48,13 +48,15 @@ export async function checkPairNode(
   const [program] = await missing(pairPrograms);
   if (program !== undefined) throw new MissingToolError(program);
   const machine = { ...thisMachine, missing, run: execute };
+  const found: MissingPrerequisite[] = [];
   for (const { find, refuses } of prerequisites) {
     if (refuses === "none" || (refuses === "first" && running !== null)) continue;
     if (refuses === "adds" && running !== null) {
       const known = new Set((await find(running, machine)).map(({ key }) => key));
-      throwIfMissing((await find(policy, machine)).filter(({ key }) => !known.has(key)));
-    } else throwIfMissing(await find(policy, machine));
+      found.push(...(await find(policy, machine)).filter(({ key }) => !known.has(key)));
+    } else found.push(...(await find(policy, machine)));
   }
+  throwIfMissing(found);
 }
 
 async function oldPrograms({ engine }: MscsPolicy): Promise<MissingPrerequisite[]> {
