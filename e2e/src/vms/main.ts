@@ -14,10 +14,20 @@ for address in 10.77.0.200/24 10.77.0.211/24 10.77.0.212/24 10.77.9.1/32; do ip 
 `;
 
 for (const role of roles) await imageFor(role);
-const namespaces = ["--net", "--pid", "--fork", "--kill-child", "--mount-proc"];
+// unshare ignores SIGINT and SIGTERM, so an interrupted run would leave its VMs running.
+const unshare = [
+  "--pdeathsig",
+  "KILL",
+  "unshare",
+  "--net",
+  "--pid",
+  "--fork",
+  "--kill-child",
+  "--mount-proc",
+];
 // The shell stays as PID 1 to reap the VMs, which are daemons.
 const shell = ["sh", "-ec", `${bridges} "$@"; exit`, "-"];
-const { status } = spawnSync("unshare", [...namespaces, ...shell, ...process.argv.slice(2)], {
+const { status } = spawnSync("setpriv", [...unshare, ...shell, ...process.argv.slice(2)], {
   stdio: "inherit",
 });
 process.exit(status ?? 1);
