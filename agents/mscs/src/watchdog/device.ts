@@ -1,5 +1,5 @@
 /** Inspects the node's watchdog without opening it, because that would start its timer. */
-import { access, readlink } from "node:fs/promises";
+import { access } from "node:fs/promises";
 import { basename } from "node:path";
 import { forAllDistributions, installCommand } from "@bulkhead/core/fleet";
 import {
@@ -31,32 +31,10 @@ async function attributeOf(device: string, name: string): Promise<string> {
 
 const numbered = (device: string): string => (device === defaultWatchdogDevice ? `${device}0` : device);
 
-const softdogIdentity = "Software Watchdog";
+export const softdogIdentity = "Software Watchdog";
 
 export async function isSoftdog(device: string): Promise<boolean> {
   return (await attributeOf(device, "identity")) === softdogIdentity;
-}
-
-/**
- * The kernel modules of the device and of the watchdogs before it, because devices are numbered in the order of loading.
- * Null if the device does not exist.
- */
-export async function driversOf(device: string, sys = "/sys"): Promise<string[] | null> {
-  const last = Number(/\d*$/.exec(device)?.[0]);
-  const drivers: string[] = [];
-  // This driver takes /dev/watchdog, and has no numbered device.
-  if (device === defaultWatchdogDevice && !(await isPresent(`${sys}/class/watchdog/watchdog0`)))
-    return (await isPresent(`${sys}/module/ipmi_watchdog`)) ? ["ipmi_watchdog"] : null;
-  if (!(await isPresent(`${sys}/class/watchdog/watchdog${last}`))) return null;
-  for (let index = 0; index <= last; index += 1) {
-    const entry = `${sys}/class/watchdog/watchdog${index}`;
-    const isSoft = (await readTextOrEmpty(`${entry}/identity`)).trim() === softdogIdentity;
-    drivers.push(
-      isSoft ? "softdog" : basename(await readlink(`${entry}/device/driver/module`).catch(() => "")),
-    );
-  }
-  // A driver that is built into the kernel has no module.
-  return drivers.filter((name) => name !== "");
 }
 
 export const hasAnyWatchdog = (): Promise<boolean> => isPresent("/sys/class/misc/watchdog");

@@ -1,7 +1,8 @@
 /** Starts and stops sbd under a running Corosync. Its unit refuses both when it is asked directly. */
 import { type Execute, executeOk, runningDaemons } from "@bulkhead/pacemaker";
 import { unsandboxed } from "../outside-sandbox.ts";
-import { driversOf, hasAnyWatchdog, isSoftdog, isWatching, sbdPid } from "./device.ts";
+import { hasAnyWatchdog, isSoftdog, isWatching, sbdPid } from "./device.ts";
+import { driversOf } from "./drivers.ts";
 
 /** Changing a unit makes systemd reload all units, which is slow on a busy machine. */
 const options = { timeoutMs: 90_000 };
@@ -11,7 +12,7 @@ export type SbdService = ReturnType<typeof createSbdService>;
 export function createSbdService(run: Execute) {
   const isEnabled = async () => (await run("systemctl", ["is-enabled", "sbd"])).stdout.trim() === "enabled";
   return {
-    driversOf,
+    driversOf: (device: string): Promise<string[] | null> => driversOf(run, device),
     hasAnyWatchdog,
     isSoftdog,
     isWatching,

@@ -1,5 +1,5 @@
 /** The order of the steps that turn watchdog fencing on and off, and what a node refuses. */
-import { mkdir, readFile, symlink, writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { compileCib, type Fencing, fenceOrder, type MscsPolicy, watchdogOf } from "@bulkhead/core/mscs";
 import { samplePair } from "@bulkhead/core/mscs/testing/sample";
 import {
@@ -15,7 +15,7 @@ import { type Clock, silentLogger } from "@bulkhead/runtime";
 import { describe, expect, it } from "vitest";
 import { drbdSettingFaults } from "../inspector/prerequisites/drbd.ts";
 import { createHarness } from "../testing/harness.ts";
-import { driversOf, type WatchdogFacts, watchdogObstacles } from "./device.ts";
+import { type WatchdogFacts, watchdogObstacles } from "./device.ts";
 import { createFencerCheck } from "./fencer.ts";
 import type { SbdService } from "./sbd-service.ts";
 import { WatchdogFencing } from "./watchdog-fencing.ts";
@@ -189,21 +189,6 @@ describe("a change of fencing", () => {
 });
 
 describe("the watchdog's driver", () => {
-  it("is found for each kind of device", async () => {
-    await using harness = await createHarness();
-    const sys = harness.stateDir;
-    const entry = (index: number) => `${sys}/class/watchdog/watchdog${index}`;
-    expect(await driversOf("/dev/watchdog", sys)).toBeNull();
-    await mkdir(`${sys}/module/ipmi_watchdog`, { recursive: true });
-    expect(await driversOf("/dev/watchdog", sys)).toEqual(["ipmi_watchdog"]);
-    for (const index of [0, 1, 2]) await mkdir(`${entry(index)}/device/driver`, { recursive: true });
-    await symlink("../../../../module/i6300esb", `${entry(0)}/device/driver/module`);
-    await writeFile(`${entry(2)}/identity`, "Software Watchdog\n");
-    expect(await driversOf("/dev/watchdog", sys)).toEqual(["i6300esb"]);
-    expect(await driversOf("/dev/watchdog2", sys)).toEqual(["i6300esb", "softdog"]);
-    expect(await driversOf("/dev/watchdog3", sys)).toBeNull();
-  });
-
   it("is added to an existing setup without stopping sbd, and remembered while it is not loaded", async () => {
     await using pair = await runningPair();
     const loadedWith = async (drivers: string[] | null) => {
