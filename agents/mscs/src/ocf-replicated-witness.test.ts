@@ -1,4 +1,5 @@
 /** Replicated PostgreSQL with a real witness and no fencing. Each test continues from the one before. */
+import { rmSync } from "node:fs";
 import { basename } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import {
@@ -79,10 +80,18 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL with the witness's term", {
 
   it("adapts the running lease to a new token timeout", async () => {
     const lease = async () => (await on(1, "nft list set inet mscs_lease_sql.db live")).output;
-    for (const seconds of [10, 3]) {
+    for (const seconds of [10, 3, 5]) {
       await sh(`echo 'token: ${seconds}000' >>${nodes.home}/corosync/corosync.conf`);
       await eventually(lease).toContain(`ipv4 timeout ${seconds}s`);
     }
+  });
+
+  it("stays protected if the witness pauses for less than the token timeout", async () => {
+    // This makes the next poll due.
+    rmSync(`${nodes.home}/2/run/bulkhead-sql.db.d/since-poll`, { force: true });
+    await Promise.all([witness.delay(2500), call(second, "monitor")]);
+    await call(second, "monitor");
+    expect(second.attribute("witness")).toBe("ready");
   });
 
   it("lets only the pair claim its term", async () => {

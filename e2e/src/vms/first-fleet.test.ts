@@ -147,6 +147,7 @@ describe("the first fleet's pair", () => {
       await pause(30_000);
       await expectAllServed();
     });
+    await waitForHealthyPair(slowMs);
     expect(await membershipAndServer()).toBe(before);
     expect(await ownerOf("sql")).toBe(owner);
   });

@@ -19,10 +19,12 @@ recall_term() {
   [ ! -s "$state/term" ] || read -r term term_state <"$state/term"
 }
 
-# ask_witness VERB SECONDS: sets $reply to the term that it asked about, the answer, and the witness's current term.
+# ask_witness VERB [SECONDS]: sets $reply to the term that it asked about, the answer, and the witness's current term.
 ask_witness() {
   read_witness
-  reply=$(echo "$1 $instance ${term:--} $me" | timeout "$2" openssl s_client -quiet -connect "$witness_address:$term_port" \
+  # A pair with a longer token timeout expects slower machines. The next poll is due after 5 s.
+  witness_seconds=${2:-$((token_ms < 2000 ? 2 : token_ms > 5000 ? 5 : token_ms / 1000))}
+  reply=$(echo "$1 $instance ${term:--} $me" | timeout "$witness_seconds" openssl s_client -quiet -connect "$witness_address:$term_port" \
     -cert "$witness_keys" -CAfile "$witness_keys" -verify_return_error -verify_hostname 'Qnetd Server' 2>/dev/null)
   case "$reply" in 'open '* | 'won '* | 'closed '*) ;; *) reply=silent ;; esac
   reply="${term:--} $reply"
@@ -36,7 +38,7 @@ poll_witness() {
 }
 
 store_answer() {
-  ask_witness read 2
+  ask_witness read
   echo "$reply" >"$state/answer.$$" && mv "$state/answer.$$" "$state/answer"
 }
 
@@ -72,7 +74,7 @@ accept_term() {
 }
 
 claim_term() {
-  ask_witness claim 2
+  ask_witness claim
   claim_reply=$reply
   use_answer "$reply"
   log_event "claimed the witness's term: $answer"

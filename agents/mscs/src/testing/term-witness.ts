@@ -11,6 +11,8 @@ export interface TermWitness {
   start(): Promise<void>;
   kill(): Promise<void>;
   loseRecord(): void;
+  /** Freezes it at once, and resolves when the second node's next request has waited for this long. */
+  delay(ms: number): Promise<void>;
   /** Sends a line from the first node's machine with these keys, and resolves with the answer. */
   ask(keys: "data" | "other" | "stranger" | "none", line: string): Promise<string>;
 }
@@ -38,6 +40,15 @@ export async function termWitness(home: string): Promise<TermWitness> {
       if (child?.kill("SIGKILL")) await once(child, "exit");
     },
     loseRecord: () => rmSync(`${home}/terms`),
+    async delay(ms) {
+      child?.kill("SIGSTOP");
+      const isWaiting = "ss -Htn state established sport 5404 dst 10.0.0.2 | grep -q .";
+      const { code } = await sh(
+        `ip ${inside(3).join(" ")} timeout 30 sh -c 'until ${isWaiting}; do sleep 0.05; done' && sleep ${ms / 1000}`,
+      );
+      child?.kill("SIGCONT");
+      if (code !== 0) throw new Error("The second node did not ask the witness.");
+    },
     async ask(keys, line) {
       const client = `openssl s_client -quiet -connect 10.0.0.3:5404 ${keys === "none" ? "" : `-cert ${home}/keys/${keys}`}`;
       const script = `echo "$LINE" | ip ${inside(1).join(" ")} timeout 20 ${client} 2>/dev/null`;
