@@ -79,11 +79,18 @@ export class Vm {
     writeFileSync(join(this.directory, "qemu-arguments"), args.join("\0"));
     await this.switchPower("on");
     await this.booted();
-    // The image boots with the packages' example cluster, whose watchdog timeout is too short for emulation.
-    if (hasWatchdog) await this.sh("systemctl stop pacemaker; systemctl stop corosync");
+    if (hasWatchdog) await this.#stopExampleCluster();
     await this.sh(`echo ${this.name} > /etc/hostname; echo 127.0.1.1 ${this.name} >> /etc/hosts`);
     await this.write("/etc/systemd/network/service.network", this.networkOn("ens3"));
     await this.sh("networkctl reload; sync");
+  }
+
+  /** The image boots with the packages' example cluster, whose watchdog timeout is too short for emulation. */
+  async #stopExampleCluster(): Promise<void> {
+    // If pacemakerd 2.1.5 is stopped before sbd has let it start its daemons, it never exits.
+    const isPastStart = "pidof pacemaker-controld || ! systemctl is-active pacemaker";
+    await until(`the example cluster on ${this.name}`, () => this.sh(isPastStart), slowMs);
+    await this.sh("systemctl stop pacemaker; systemctl stop corosync");
   }
 
   async #createNics(model: string): Promise<string[]> {
