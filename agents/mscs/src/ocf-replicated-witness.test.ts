@@ -116,6 +116,18 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL with the witness's term", {
     expect(sessionOf(second)).toBe(session);
   });
 
+  it("keeps answering without its replica if the witness is slow", async () => {
+    await witness.setSlow(true);
+    await nodes.split(true);
+    await sql(first, "SELECT pg_terminate_backend(pid) FROM pg_stat_replication");
+    // Together, these take longer than the lease.
+    for (let round = 0; round < 22; round++) expect(await answeredFamilies()).toBe("1 1");
+    await witness.setSlow(false);
+    await nodes.split(false);
+    await eventually(() => sql(first, "SELECT sync_state FROM pg_stat_replication")).toBe("sync");
+    await isProtected();
+  });
+
   it("promotes the replica beside a primary that is cut off, which falls silent and acknowledges nothing", async () => {
     await nodes.split(true);
     const unacknowledged = sql(first, "INSERT INTO ledger VALUES (-1) RETURNING $$acknowledged$$");

@@ -52,7 +52,6 @@ lease() {
 time_lease() {
   true >"$state/lease-timed"
   read_witness
-  lease_ms=$((token_ms > 3000 ? token_ms : 3000))
   renewal="flush set inet $lease_table live; add element inet $lease_table live { ipv4 timeout ${lease_ms}ms, ipv6 timeout ${lease_ms}ms }"
   renewal="$renewal; flush set arp $lease_table live"
   renewal="$renewal; add element arp $lease_table live { request timeout ${lease_ms}ms, reply timeout ${lease_ms}ms }"
@@ -71,15 +70,17 @@ has_leased_address() {
 
 # The replica disconnects when it is promoted, and must win the term before that.
 is_unreplaced() {
-  ! { is_our_server && has_streaming_replica; } || return 0
+  ! has_streaming_replica || return 0
   recall_term
-  ask_witness read 1
+  ask_witness read
   use_answer "$reply"
-  [ "$answer" = open ] || [ "$answer" = won ]
+  # The replica may have returned while the witness was silent.
+  [ "$answer" = open ] || [ "$answer" = won ] || has_streaming_replica
 }
 
 # It searches all processes only if the last sender is gone.
 has_streaming_replica() {
+  is_our_server || return 1
   title=''
   # shellcheck disable=SC3045
   [ ! "${sender:-none}/cwd" -ef "$data" ] || read -r -d '' title <"$sender/cmdline"

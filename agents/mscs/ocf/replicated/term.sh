@@ -5,13 +5,14 @@ arbiter=${OCF_RESKEY_CRM_meta_bulkhead_arbiter:-fencing}
 witness_keys=/etc/corosync/bulkhead-witness.pem
 term_port=5404
 
-# Sets $witness_address and $token_ms.
+# Sets $witness_address, $token_ms and $lease_ms.
 read_witness() {
   witness_address='' token_ms=3000
   while read -r key value; do
     case "$key" in host:) witness_address=$value ;; token:) token_ms=$value ;; esac
   done <"$corosync_conf"
   case "$witness_address" in *:*) witness_address="[$witness_address]" ;; esac
+  lease_ms=$((token_ms > 3000 ? token_ms : 3000))
 }
 
 recall_term() {
@@ -19,11 +20,11 @@ recall_term() {
   [ ! -s "$state/term" ] || read -r term term_state <"$state/term"
 }
 
-# ask_witness VERB [SECONDS]: sets $reply to the term that it asked about, the answer, and the witness's current term.
+# ask_witness VERB: sets $reply to the term that it asked about, the answer, and the witness's current term.
 ask_witness() {
   read_witness
-  # A pair with a longer token timeout expects slower machines. The next poll is due after 5 s.
-  witness_seconds=${2:-$((token_ms < 2000 ? 2 : token_ms > 5000 ? 5 : token_ms / 1000))}
+  # The answer and the renewer's pause of 1 s must fit into the lease. The next poll is due after 5 s.
+  witness_seconds=$((lease_ms > 6000 ? 5 : lease_ms / 1000 - 1))
   reply=$(echo "$1 $instance ${term:--} $me" | timeout "$witness_seconds" openssl s_client -quiet -connect "$witness_address:$term_port" \
     -cert "$witness_keys" -CAfile "$witness_keys" -verify_return_error -verify_hostname 'Qnetd Server' 2>/dev/null)
   case "$reply" in 'open '* | 'won '* | 'closed '*) ;; *) reply=silent ;; esac

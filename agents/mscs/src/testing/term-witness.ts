@@ -6,6 +6,15 @@ import { basename, join } from "node:path";
 import { sh } from "./replicated-nodes.ts";
 
 const program = join(import.meta.dirname, "../witness/term-program.ts");
+const slowTable = `table ip slow {
+  set seen { type inet_service; flags dynamic; }
+  set held { type inet_service; flags dynamic; timeout 1500ms; }
+  chain incoming {
+    type filter hook input priority 0;
+    tcp dport 5404 tcp sport != @seen add @seen { tcp sport } add @held { tcp sport }
+    tcp dport 5404 tcp sport @held drop
+  }
+}`;
 
 export interface TermWitness {
   start(): Promise<void>;
@@ -13,6 +22,8 @@ export interface TermWitness {
   loseRecord(): void;
   /** Freezes it at once, and resolves when the second node's next request has waited for this long. */
   delay(ms: number): Promise<void>;
+  /** While it is slow, each connection loses its first two packets, and so takes 2 or 3 s. */
+  setSlow(isSlow: boolean): Promise<void>;
   /** Sends a line from the first node's machine with these keys, and resolves with the answer. */
   ask(keys: "data" | "other" | "stranger" | "none", line: string): Promise<string>;
 }
@@ -48,6 +59,11 @@ export async function termWitness(home: string): Promise<TermWitness> {
       );
       child?.kill("SIGCONT");
       if (code !== 0) throw new Error("The second node did not ask the witness.");
+    },
+    async setSlow(isSlow) {
+      const rules = isSlow ? slowTable : "delete table ip slow";
+      const result = await sh(`echo "$RULES" | ip ${inside(3).join(" ")} nft -f -`, { RULES: rules });
+      if (result.code !== 0) throw new Error(result.output);
     },
     async ask(keys, line) {
       const client = `openssl s_client -quiet -connect 10.0.0.3:5404 ${keys === "none" ? "" : `-cert ${home}/keys/${keys}`}`;
