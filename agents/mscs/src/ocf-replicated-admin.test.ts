@@ -218,6 +218,18 @@ describe.skipIf(!canRunNodes)(
       await recopy();
     });
 
+    it("copies a primary whose logins are slow", async () => {
+      const before = await copies();
+      await run(primary, "echo 'pre_auth_delay = 4' >>data/postgresql.conf; pg_ctl -s -D data reload");
+      replica.request("recopy");
+      await afterChecks(async () => replica.attribute("needs") || (await copies())).toBe(before + 1);
+      for (const node of [primary, replica])
+        await run(node, "sed -i /^pre_auth_delay/d data/postgresql.conf");
+      await run(primary, "pg_ctl -s -D data reload");
+      await call(replica, "stop", "start");
+      await synchronous();
+    });
+
     it("keeps a working replica if an unreadable file would fail its copy", async () => {
       await run(primary, "install -m 0 data/postgresql.conf data/postgresql.bak");
       replica.request("recopy");

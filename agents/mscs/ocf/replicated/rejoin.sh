@@ -38,6 +38,8 @@ rejoin() {
   [ "$peer_major" = "$major" ] ||
     give_up "$me cannot be a replica, because it has PostgreSQL $major and $peer has $peer_major. Install version $peer_major on $me. If it then has several, set dataDir in the fleet file."
   name_connection
+  # A login takes seconds on a busy primary, or with log_hostname and a dead name server. A lost network still ends it early.
+  connection="$connection connect_timeout=20"
   ask_primary "SELECT system_identifier, ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int, timeline_id,
       coalesce((SELECT wal_status FROM pg_replication_slots WHERE slot_name = '$slot'), 'missing'),
       (SELECT min(substr(file, 9) COLLATE \"C\") FROM pg_ls_dir('pg_wal', true, false) AS file WHERE file ~ '^[0-9A-F]{24}\$')
