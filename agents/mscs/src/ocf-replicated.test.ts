@@ -1,4 +1,5 @@
 /** Runs `ocf:bulkhead:replicated-postgresql` with two real servers. Each test continues from the one before. */
+import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import {
   canRunNodes,
@@ -72,6 +73,16 @@ describe.skipIf(!canRunNodes)("ocf:bulkhead:replicated-postgresql", { timeout: 3
     expect((await first.call("monitor")).code).toBe(8);
   });
 
+  it("restarts the primary although the replica's checks are rare", async () => {
+    const rarely = { OCF_RESKEY_CRM_meta_interval: "10000" };
+    await first.call("monitor", rarely);
+    await call(first, "demote", "stop", "start");
+    await Promise.all([call(first, "promote"), pause(8000).then(() => second.call("monitor", rarely))]);
+    expect(await sql(first, "SELECT pg_is_in_recovery()")).toBe("f");
+    await afterChecks(() => sql(first, "SELECT sync_state FROM pg_stat_replication")).toBe("sync");
+    await synchronous();
+  });
+
   it("releases its commits although postgresql.conf is broken", async () => {
     await first.admin("echo 'work_mme = 1MB' >>data/postgresql.conf");
     await afterChecks(() => first.attribute("start-error")).toContain("work_mme");
@@ -98,7 +109,10 @@ describe.skipIf(!canRunNodes)("ocf:bulkhead:replicated-postgresql", { timeout: 3
   it("does not promote the former primary, which lacks a commit", async () => {
     await call(second, "demote", "stop");
     await call(first, "start");
-    expect((await first.call("promote")).output).toContain("It may lack acknowledged commits");
+    // It must not wait for a check that is due after its own timeout.
+    await first.call("monitor", { OCF_RESKEY_CRM_meta_interval: "3600000" });
+    const { output } = await first.call("promote", { OCF_RESKEY_CRM_meta_timeout: "20000" });
+    expect(output).toContain("It may lack acknowledged commits");
   });
 
   it("hands over to a replica that refuses every check", async () => {

@@ -56,10 +56,18 @@ derive_wait() {
   case "$1" in
     primary) long=200 ;;
     standby) long=300; recall since since-standby || since=$now ;;
+    promote) allow_for_peers_check ;;
   esac
   fact_waited=briefly
-  [ $((now - since)) -lt "$long" ] || fact_waited=long
-  [ $((now - since)) -lt 3000 ] || fact_waited=very_long
+  [ $((now - since)) -ge "$long" ] || return 0
+  [ $((now - since)) -lt 3000 ] && fact_waited=long || fact_waited=very_long
+}
+
+# Raises $long, because the peer answers only in its next check. Two thirds of the promotion's time remain for its work.
+allow_for_peers_check() {
+  recall interval interval
+  answer_due=$((long + (${interval:-1} - 1) * 100)) spare=$((${OCF_RESKEY_CRM_meta_timeout:-0} / 30))
+  [ "$spare" -le "$long" ] || long=$((answer_due < spare ? answer_due : spare))
 }
 
 derive_record_facts() {
