@@ -74,7 +74,7 @@ const { BULKHEAD_SUITE: suite = "trixie", BULKHEAD_RELEASE: release = "" } = pro
 const controller = "web-3";
 /** The lab's clients expect the database here. */
 const address = "10.77.0.50";
-/** The last release doesn't have this field. */
+/** The site starts without this field, so that a test can add it. */
 const skipFencing = ", waitForFencing: false";
 
 let machines: Background | undefined;

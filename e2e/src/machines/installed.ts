@@ -39,7 +39,8 @@ export async function buildPackage(
 export async function installController(node: string, file: string): Promise<void> {
   await runOn(node, "rm -f bulkhead_*.deb; echo force-unsafe-io > /etc/dpkg/dpkg.cfg.d/lab");
   copyFileSync(file, sharedFile(node, basename(file)));
-  await runOn(node, `DEBIAN_FRONTEND=noninteractive ${command(/^apt-get install .*\.\//)} --yes`);
+  // The checkout's package can have the same version and size as the last release's.
+  await runOn(node, `DEBIAN_FRONTEND=noninteractive ${command(/^apt-get install .*\.\//)} --yes --reinstall`);
 }
 
 /** Runs the install command that the controller prints with a token. */

@@ -2,7 +2,7 @@
  * Extracts a released version from the git history into a separate directory, including its controller, command line, install script and
  * agent. It uses this checkout's npm packages.
  */
-import { cpSync, symlinkSync } from "node:fs";
+import { appendFileSync, cpSync, existsSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { extractSource } from "@bulkhead/testkit/release-source";
 import { type ProcessResult, runProgram } from "../system.ts";
@@ -31,8 +31,15 @@ export const releasedFile = (release: string, path: string): Promise<string> =>
 export async function extractRelease(release: string, directory: string): Promise<void> {
   await extractSource(release, directory);
   if (release === firstRelease) await fetchPostgres(directory);
+  markAgent(release, directory);
   for (const build of ["packages/db/generate.mjs", "agents/node/build.mjs"])
     await succeed(runProgram(process.execPath, [join(directory, build)]));
+}
+
+/** Just after a release, the checkout builds the same agent. This comment gives an upgrade something to replace. */
+function markAgent(release: string, directory: string): void {
+  const file = join(directory, "agents/mscs/ocf/replicated-postgresql");
+  if (existsSync(file)) appendFileSync(file, `# Commit ${release}\n`);
 }
 
 /** Release 0.1 installs its database server from npm. The current server must open that server's data. */

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { longestGap, startWriter } from "../faults/observers.ts";
 import { deploy, owner, pairView, withoutFencing } from "../fleet.ts";
 import type { Background } from "../machines/background.ts";
-import { releasedFile, startRelease } from "../machines/released.ts";
+import { hasFile, releasedFile, startRelease } from "../machines/released.ts";
 import {
   apply,
   bootOnly,
@@ -34,6 +34,7 @@ import { bulkhead, data, until, url } from "../system.ts";
 
 const release = process.env["BULKHEAD_RELEASE"] ?? "";
 const all = [...nodes, "witness-1"];
+const canSkipFencing = await hasFile(release, "agents/mscs/ocf/replicated/term.sh");
 
 /** That release's replicated lab pair, without the front tier. */
 async function releasedFleet(): Promise<string> {
@@ -44,7 +45,7 @@ async function releasedFleet(): Promise<string> {
 }
 
 const withoutWaiting = (yaml: string): string =>
-  withoutFencing(yaml).replace("type: replicatedPostgresql", "$&, waitForFencing: false");
+  withoutFencing(yaml).replace(/type: replicatedPostgresql(?!.*waitForFencing)/, "$&, waitForFencing: false");
 
 const onBoth = (script: string): Promise<string[]> => Promise.all(nodes.map((node) => sh(node, script)));
 
@@ -131,9 +132,10 @@ describe(`an upgrade of a replicated pair from ${release}`, () => {
     }),
   );
 
-  it("keeps waiting for fencing while the agents differ", async () => {
-    await expect(deploy(withoutWaiting)).rejects.toThrow("B-agent");
-  });
+  if (!canSkipFencing)
+    it("keeps waiting for fencing while the agents differ", async () => {
+      await expect(deploy(withoutWaiting)).rejects.toThrow("B-agent");
+    });
 
   it("updates the primary's node without restarting a server", async () => {
     expect(await resourceAgentVersions()).toBe(2);

@@ -144,6 +144,7 @@ export const movedSections: Record<string, Record<string, string>> = {
     "enroll-a-real-machine": "getting-started/install",
   },
   changelog: {
+    unreleased: "changelog",
     "030-unreleased": "changelog#030-commit-12d7d249",
   },
 };
