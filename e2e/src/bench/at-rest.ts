@@ -68,18 +68,26 @@ async function costOverPeriod(nodes: readonly string[], log: BenchContext["log"]
   return { cpu: shareOf(wholeNode), processesPerSecond: (1_000 * started) / tookMs };
 }
 
-export async function restRows(
-  { rounds, log }: BenchContext,
-  {
-    figure,
-    baseline,
-    goals,
-  }: { figure: string; baseline: BenchPair; goals: { cpu: Limit; processes?: Limit } },
-): Promise<Row[]> {
+interface Comparison {
+  figure: string;
+  baseline: BenchPair;
+  goals: { cpu?: Limit; processes?: Limit };
+}
+
+export async function restRows(context: BenchContext, comparison: Comparison): Promise<Row[]> {
+  const { baseline } = comparison;
   // The preset that `bulkhead init` proposes for virtual machines.
   await deploy((yaml) => withTiming(yaml, "virtual"));
   await baseline.restore();
   for (const node of baseline.nodes) await inNode(node, ["systemctl", "stop", "bulkhead-agent"]);
+  return compareAtRest(context, comparison);
+}
+
+/** For pairs that `restRows` has prepared. */
+export async function compareAtRest(
+  { rounds, log }: BenchContext,
+  { figure, baseline, goals }: Comparison,
+): Promise<Row[]> {
   await delay(settleMs);
   const [ours, theirs]: [Cost[], Cost[]] = [[], []];
   for (let round = 0; round < Math.min(rounds, periodsMax); round += 1) {
@@ -98,7 +106,7 @@ export async function restRows(
       unit: "% of a core",
       ours: ours.map(({ cpu }) => cpu),
       against: { name: baseline.name, values: theirs.map(({ cpu }) => cpu) },
-      goal: goals.cpu,
+      goal: goals.cpu ?? null,
     },
     {
       ...common,

@@ -136,6 +136,21 @@ export async function setUpBaseline(): Promise<void> {
   await until("the baseline pair's group to start", baselineOwner, 120_000);
 }
 
+/** Runs `work` while the pair checks its resources as often as Bulkhead does by default. */
+export async function withFrequentChecks<Result>(work: () => Promise<Result>): Promise<Result> {
+  const [node] = baselineNodes;
+  const original = await outputOf(node, ["cibadmin", "--query", "--scope", "resources"]);
+  try {
+    for (const [id, everyS] of Object.entries({ disk: 2, ip: 1, db: 1 })) {
+      const operation = `<op id="${id}-monitor" interval="${everyS}s"/>`;
+      await outputOf(node, ["cibadmin", "--modify", "--xml-pipe"], operation);
+    }
+    return await work();
+  } finally {
+    await outputOf(node, ["cibadmin", "--replace", "--scope", "resources", "--xml-pipe"], original);
+  }
+}
+
 /** The node that runs all of the group's resources, or null if there is none. */
 export async function baselineOwner(): Promise<string | null> {
   for (const node of baselineNodes) {

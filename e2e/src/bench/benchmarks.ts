@@ -2,7 +2,8 @@
 import { steadyTraffic } from "../fleet.ts";
 import { bulkhead } from "../system.ts";
 import { agentCost } from "./agent-cost.ts";
-import { restRows } from "./at-rest.ts";
+import { compareAtRest, restRows } from "./at-rest.ts";
+import { withFrequentChecks } from "./baseline-pair.ts";
 import { type MscsBenchmark, measureAlternating, median, ratio, rowOf } from "./measure.ts";
 import { baselinePair, killed, ourQueue, ourSql, plannedMove, powerLoss } from "./pairs.ts";
 import { tracking } from "./tracking.ts";
@@ -75,9 +76,13 @@ const rest: MscsBenchmark = {
       baseline: baselinePair,
       goals: { cpu: { atMost: 1.5 } },
     });
+    const baseline = { ...baselinePair, name: "pcs at Bulkhead's intervals" };
+    const frequent = await withFrequentChecks(() =>
+      compareAtRest(context, { figure: "rest-frequent", baseline, goals: {} }),
+    );
     if (context.hasQueue) await setQueue("online");
     await steadyTraffic("start");
-    return rows;
+    return [...rows, ...frequent];
   },
 };
 
