@@ -242,7 +242,7 @@ describe("options", () => {
   const setOptions = (options: string) =>
     applyEdited((yaml) =>
       yaml.replace(
-        /type: replicatedPostgresql(, (strict|tls\w+): [^,}]+)*/,
+        /type: replicatedPostgresql(, (strict|looksAliveS|tls\w+): [^,}]+)*/,
         `type: replicatedPostgresql${options}`,
       ),
     );
@@ -263,6 +263,22 @@ describe("options", () => {
     await heal(primary);
     await protectedPair();
     expect(await commits(unique())).toBe(true);
+    await setOptions("");
+  });
+
+  it("looksAliveS at a quarter of the timeout lets a crashed primary restart in place", async () => {
+    await setOptions(", looksAliveS: 30");
+    ({ primary, replica } = await protectedPair());
+    await whileWriting(async () => {
+      await asAdmin(primary, "pg_ctl -s -D $data -m immediate stop");
+      await nextWrite();
+      // The pair would also recover after failed promotions, but they stop the replica.
+      const status = await sh(primary, "crm_mon --output-as xml");
+      expect(status.match(/(?<=<failure [^>]* task=")\w+/g)).toEqual(["monitor"]);
+      const restarted = await startTime(primary);
+      expect((await protectedPair()).primary).toBe(primary);
+      expect(await startTime(primary)).toBe(restarted);
+    });
     await setOptions("");
   });
 
