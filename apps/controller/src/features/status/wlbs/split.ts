@@ -5,7 +5,6 @@ import { formatList } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
 import { hasUnicastHeartbeats, type WlbsPolicy, type WlbsStatus } from "@bulkhead/core/wlbs";
 import type { HostReport } from "../../../base/reports/host-reports.ts";
-import type { LiveNode } from "../../../base/reports/live-fleet.ts";
 
 /** Two hosts may briefly both claim to be the coordinator while a new epoch propagates. */
 const splitAfterMs = 2_000;
@@ -15,8 +14,9 @@ export function splitFinding(
   hosts: readonly HostReport[],
   now: number,
 ): ClusterFinding | null {
-  const coordinators = hosts.filter(
-    ({ live, fresh }) => fresh && coordinatorForMs(live, now) >= splitAfterMs,
+  const claimants = hosts.filter(({ fresh }) => fresh?.isDefaultHost);
+  const coordinators = claimants.filter((one) =>
+    claimants.some((other) => other !== one && overlapMs([one, other], now) >= splitAfterMs),
   );
   if (coordinators.length < 2) return null;
   const names = coordinators.map(({ host }) => host.node);
@@ -42,7 +42,8 @@ function sideText(status: WlbsStatus | null): string {
   return `epoch ${status?.epoch ?? "none"} with ${formatList(members) || "no members"}`;
 }
 
-/** How long the host has continuously claimed to be the coordinator; 0 if it does not. */
-function coordinatorForMs(live: LiveNode | null, now: number): number {
-  return live && live.coordinatorSince !== null ? now - live.coordinatorSince : 0;
+/** How long these hosts have all claimed to be the coordinator. A claim counts only up to its last report, since the host may have died. */
+function overlapMs(hosts: readonly HostReport[], now: number): number {
+  const from = Math.max(...hosts.map(({ live }) => live?.coordinatorSince ?? now));
+  return Math.min(...hosts.map(({ live }) => live?.statusAt ?? from)) - from;
 }

@@ -271,6 +271,18 @@ describe("findings", () => {
       evidence: ["web-1: epoch 7.1 with web-1", "web-2: epoch 7.2 with web-2 and web-3"],
     });
   });
+
+  it("do not report a split from the last report of a default host that has died", () => {
+    const { clock, say, view } = setUp();
+    say("web-1", { isDefaultHost: true });
+    clock.turn(10_000);
+    say("web-1", { isDefaultHost: true });
+    for (let reports = 0; reports < 10; reports += 1) {
+      clock.turn(500);
+      say("web-2", { isDefaultHost: true, epoch: "7.2", hostId: 2 });
+      expect(view()).toMatchObject({ state: "converged", findings: [] });
+    }
+  });
 });
 
 describe("history", () => {
