@@ -1,14 +1,15 @@
 /** What Bulkhead reports must match what a real client experiences. `npm run bench:truth` runs the same scenarios at random. */
+import { setTimeout as delay } from "node:timers/promises";
 import { randomFrom } from "@bulkhead/testkit/random";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { owner, steadyTraffic } from "../fleet.ts";
+import { owner, snapshot, steadyTraffic } from "../fleet.ts";
 import { resetLab } from "../reset.ts";
-import { bulkhead, tiers, until } from "../system.ts";
+import { bulkhead, lab, tiers, until } from "../system.ts";
 import { scenarioNamed } from "../truth/catalog.ts";
 import { judge, roundText } from "../truth/judge.ts";
 import { addContacts, type Contacts, type Notification, waitForNoIncident } from "../truth/observers.ts";
 import { type Recording, runRound } from "../truth/round.ts";
-import type { Scenario } from "../truth/scenarios.ts";
+import { type Scenario, shell } from "../truth/scenarios.ts";
 
 const statesOf = ({ samples }: Recording, service: string): string[] =>
   samples.flatMap(({ services }) =>
@@ -17,6 +18,15 @@ const statesOf = ({ samples }: Recording, service: string): string[] =>
 
 const failuresOf = ({ services }: Recording) =>
   services.flatMap(({ attempts }) => attempts).filter(({ result }) => result !== "served");
+
+/** Pauses each host's agent for a second, after its offset in ms. */
+async function stallAgents(offsets: Record<string, number>): Promise<void> {
+  const start = Date.now() + 1000;
+  const script = (offset: number) => `pid=$(systemctl show -P MainPID bulkhead-agent)
+    while [ $(date +%s%3N) -lt ${start + offset} ]; do sleep 0.01; done
+    kill -STOP $pid; sleep 1; kill -CONT $pid`;
+  await Promise.all(Object.entries(offsets).map(([node, offset]) => shell([node], script(offset))));
+}
 
 describe.skipIf(!tiers.includes("front"))("reports against a client's record", () => {
   const hasPair = tiers.includes("back");
@@ -88,6 +98,19 @@ describe.skipIf(!tiers.includes("front"))("reports against a client's record", (
     const page = round.notifications.find(({ contact }) => contact === "errors");
     expect(page?.title).toMatch(/down/);
     expect(page?.at).toBeLessThan(Math.max(...failuresOf(round).map(({ at }) => at)));
+  });
+
+  it.each([
+    ["two hosts stall", () => stallAgents({ "web-1": 0, "web-3": 250 })],
+    ["the default host loses power", () => lab({ verb: "kill", node: "web-1" })],
+  ])("reports no split when %s", { tags: "long" }, async (_, inject) => {
+    const messages = new Set<string>();
+    await inject();
+    // Longer than the controller trusts a silent host's last report.
+    for (const end = Date.now() + 6000; Date.now() < end; await delay(100))
+      for (const { code, message } of (await snapshot()).problems)
+        if (code === "two-coordinators") messages.add(message);
+    expect([...messages]).toEqual([]);
   });
 
   it("rolls back a wrong probe path after the first host", async () => {

@@ -144,7 +144,6 @@ export const movedSections: Record<string, Record<string, string>> = {
     "enroll-a-real-machine": "getting-started/install",
   },
   changelog: {
-    unreleased: "changelog",
     "050": "changelog#050-commit-27fe8840",
     "030-unreleased": "changelog#030-commit-12d7d249",
   },

@@ -21,7 +21,7 @@ import { announce, lacksExceptions } from "../plane/announce.ts";
 import { install, release, sameMapping, take, usePolicy } from "../plane/plane.ts";
 import { beginHandover, forgetSessions } from "../plane/sessions.ts";
 import { awaitClients, updateForeignClients } from "../plane/sticky.ts";
-import { isSettled } from "../state/kernel.ts";
+import { isSettled, ownsAnything } from "../state/kernel.ts";
 import { hasConverged } from "../state/membership.ts";
 import type { EpochStep, EpochView, Heartbeat, MemberId } from "../state/messages.ts";
 import {
@@ -286,6 +286,14 @@ export function enforceMajority(draft: Draft): void {
   s.votes.majorityMissing = names;
 }
 
+/**
+ * Whether this host still takes new clients although the sender has taken over its buckets. A host that was dropped for a stall or a
+ * broken link also meets an epoch without it, but its lease has expired by the time of the takeover.
+ */
+function areBothServing({ s, now }: Draft, beat: Heartbeat): boolean {
+  return s.kernel.leaseUntil > now && ownsAnything(s) && beat.phase === "applied" && !beat.draining;
+}
+
 function recordConflict(draft: Draft, mine: EpochView, beat: Heartbeat): void {
   const { now } = draft;
   const { journal } = draft.s;
@@ -294,9 +302,11 @@ function recordConflict(draft: Draft, mine: EpochView, beat: Heartbeat): void {
     epoch: epochText(view.epoch),
     members: view.members.map(({ hostId }) => hostId),
   });
-  const clash = { node: beat.node, theirs: sideOf(beat.view), mine: sideOf(mine), at: now };
+  const bothServed = areBothServing(draft, beat);
+  const clash = { node: beat.node, theirs: sideOf(beat.view), mine: sideOf(mine), bothServed, at: now };
   const isNew = !journal.clashes.some(({ node }) => node === beat.node);
-  journal.clashes = [...journal.clashes.filter(({ node }) => node !== beat.node), clash];
+  const others = journal.clashes.filter((old) => old.node !== beat.node || old.bothServed !== bothServed);
+  journal.clashes = [...others, clash];
   // Send a heartbeat before giving way, or the other side would never learn that there was a split.
   if (isNew) emitHeartbeat(draft);
 }

@@ -162,6 +162,7 @@ const cases: [kind: string, change: Partial<Evidence>, ...words: string[]][] = [
           at: 99_000,
           mine: { epoch: "4.1", members: [1, 2] },
           theirs: { epoch: "3.3", members: [3] },
+          bothServed: true,
         },
       ],
     },

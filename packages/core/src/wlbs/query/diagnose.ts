@@ -101,7 +101,7 @@ const checks: readonly Check[] = [
     e.claims.map((claim) =>
       claim.host === null ? say("foreign-vip", e, claim) : say("peer-has-vip", e, claim, claim.host),
     ),
-  (e) => e.clashes.map((clash) => say("two-coordinators", e, clash)),
+  (e) => e.clashes.filter(({ bothServed }) => bothServed).map((clash) => say("two-coordinators", e, clash)),
   (e) =>
     e.heard.flatMap((peer) =>
       peer.sharesIdWith === null ? [] : say("duplicate-host-id", peer, peer.sharesIdWith),

@@ -1,11 +1,13 @@
 /** The history that a host keeps for its reports: convergences, epoch conflicts and problems. */
 import type { ConvergenceRecord, HostProblem, HostState } from "../types.ts";
 
-/** A split cluster, with the epoch and members that each side reported. */
+/** A peer's epoch that excluded this host, with the epoch and members that each side reported. */
 export interface EpochConflict {
   node: string;
   theirs: { epoch: string; members: number[] };
   mine: { epoch: string; members: number[] };
+  /** Whether both hosts were taking new clients. */
+  bothServed: boolean;
   at: number;
 }
 
