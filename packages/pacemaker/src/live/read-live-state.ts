@@ -23,10 +23,10 @@ import { isForced } from "../corosync/forced-quorum.ts";
 import { type QdeviceState, readQdeviceTool } from "../corosync/qdevice-tool.ts";
 import { type QuorumState, readQuorumTool } from "../corosync/quorum-tool.ts";
 import type { Execute } from "../machine/execute.ts";
-import { crmMonArguments, readCrmMon } from "./crm-mon.ts";
 import { createFullReasonLookup } from "./full-reason.ts";
 import { type LastPoll, withDetails } from "./group-details.ts";
 import { createSharedReasons } from "./shared-reasons.ts";
+import { createStatusReader, type StatusReader } from "./status-reader.ts";
 
 const minTimeoutMs = 5_000;
 const emptyFacts: CibFacts = { epoch: null, halted: [], pinned: [], fenceTargets: {}, floating: [] };
@@ -65,11 +65,13 @@ export function createLiveReader(given: LiveReaderOptions) {
   let last: LastPoll = { view: null, gates: [] };
 
   const readFacts = factsKeeper(options.run);
+  const readStatus = createStatusReader(options.run);
   const sharedReasons = createSharedReasons(options.run);
   let newest: Promise<ClusterView> | null = null;
 
   async function readPacemaker(): Promise<ClusterView> {
-    const poll = await readView({ ...options, wholeReasons, sharedReasons, readFacts }, corosync, last);
+    const sources = { ...options, wholeReasons, sharedReasons, readFacts, readStatus };
+    const poll = await readView(sources, corosync, last);
     last = poll;
     return poll.view;
   }
@@ -96,13 +98,14 @@ export function createLiveReader(given: LiveReaderOptions) {
 
 async function readView(
   {
-    run,
     cluster,
     membership,
     wholeReasons,
     sharedReasons,
     readFacts,
+    readStatus,
   }: LiveReaderOptions & {
+    readStatus: StatusReader;
     readFacts(): Promise<CibFacts>;
     wholeReasons: ReturnType<typeof createFullReasonLookup>;
     sharedReasons: ReturnType<typeof createSharedReasons>;
@@ -111,13 +114,8 @@ async function readView(
   last: LastPoll,
 ): Promise<LastPoll & { view: ClusterView }> {
   try {
-    const [cib, done] = await Promise.all([
-      readFacts(),
-      run("crm_mon", crmMonArguments, { timeZone: "UTC" }),
-    ]);
-    if (done.code === null) throw new Error("crm_mon timed out");
-    // Errors are also printed as XML on stdout, and the parser detects them.
-    const data = readCrmMon(done.stdout, cib.cloneGroups, cib.dualPrimaries);
+    const facts = readFacts();
+    const [cib, data] = await Promise.all([facts, readStatus(facts)]);
     const node = membership?.()?.node ?? "";
     data.failures.push(...unlistedProbes(data, cib));
     const withReasons = await wholeReasons([...data.failures, ...(data.warnings ?? [])], node);
