@@ -144,7 +144,9 @@ export const movedSections: Record<string, Record<string, string>> = {
     "enroll-a-real-machine": "getting-started/install",
   },
   changelog: {
-    "050": "changelog#050-commit-27fe8840",
+    "050": "changelog#050-commit-a47b2e47",
+    "050-commit-27fe8840": "changelog#050-commit-a47b2e47",
+    unreleased: "changelog#050-commit-a47b2e47",
     "030-unreleased": "changelog#030-commit-12d7d249",
   },
 };
