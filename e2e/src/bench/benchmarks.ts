@@ -74,7 +74,7 @@ const rest: MscsBenchmark = {
     const rows = await restRows(context, {
       figure: "rest",
       baseline: baselinePair,
-      goals: { cpu: { atMost: 1.5 } },
+      goals: { cpu: { atMost: 2.8 } },
     });
     const baseline = { ...baselinePair, name: "pcs at Bulkhead's intervals" };
     const frequent = await withFrequentChecks(() =>

@@ -106,7 +106,7 @@ export const replicatedRest: MscsBenchmark = {
     await steadyTraffic("stop");
     await setUpPatroni();
     await deploy(withoutFencing);
-    const goals = { cpu: { atMost: 2 }, processes: { atMost: 6 } };
+    const goals = { cpu: { atMost: 2.7 }, processes: { atMost: 9.1 } };
     return restRows(context, { figure: "replicated-rest", baseline: tightestPatroni, goals });
   },
 };

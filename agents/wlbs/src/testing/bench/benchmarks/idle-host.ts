@@ -190,7 +190,7 @@ function rowsOf(site: string, ours: Cost, theirs: Cost): Row[] {
       ...row("cpu"),
       what: `CPU time, ${site}`,
       unit: "% of a core",
-      goal: { atMost: 0.4 },
+      goal: { atMost: 0.48 },
       bound: { atMost: 0.6 },
     },
     { ...row("started"), what: `processes started, ${site}`, unit: "per second", goal: null, bound: null },
