@@ -42,6 +42,7 @@ beforeEach(() => {
     "scripts/bootstrap.mjs",
     "scripts/lib",
     "apps/lab/src",
+    "packages/core/src/fleet/distributions.ts",
   ])
     fs.cpSync(path.join(root, name), path.join(checkout, name), { recursive: true });
   write("npm.js", 'import fs from "node:fs"; fs.renameSync("downloaded/node_modules", "node_modules");');

@@ -4,10 +4,8 @@ import { accessSync, constants } from "node:fs";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { brokerPath } from "./broker.ts";
 import { errorText } from "./error-text.ts";
-import { poolerPath } from "./pooler.ts";
-import { postgresBinDir } from "./postgres-bin-dir.ts";
+import { type LabProgram, labPrograms, optionalPrograms, packagesOf, systemdPath } from "./programs.ts";
 import { type RunResult, run } from "./run.ts";
 import type { Tier } from "./topology.ts";
 
@@ -16,7 +14,7 @@ export interface Preflight {
   possible: boolean;
   /** Why the lab cannot run and how to fix it; null if it can. */
   why: string | null;
-  /** Debian packages to install. */
+  /** The Debian or Ubuntu packages to install. */
   missingPackages: string[];
   /** Parts that the lab will omit, with the reasons. */
   limits: string[];
@@ -29,41 +27,10 @@ export interface Preflight {
   systemd: boolean;
   /** Why the back tier cannot run; null if it can. */
   backTierRefused: string | null;
-  missing: { program: string; package: string; tier: Tier }[];
+  missing: LabProgram[];
   /** Flags for `unshare` that work here. */
   unshareFlags: string[];
 }
-
-/** Path of systemd, relative to a system's root directory. */
-export const systemdPath = "/usr/lib/systemd/systemd";
-
-const programs: { program: string; package: string; tier: Tier }[] = [
-  { program: "nft", package: "nftables", tier: "front" },
-  { program: "ip", package: "iproute2", tier: "front" },
-  { program: "nsenter", package: "util-linux", tier: "front" },
-  { program: "unshare", package: "util-linux", tier: "front" },
-  { program: "setpriv", package: "util-linux", tier: "front" },
-  { program: "ps", package: "procps", tier: "front" },
-  { program: "nginx", package: "nginx-light", tier: "front" },
-  { program: "curl", package: "curl", tier: "front" },
-  { program: systemdPath, package: "systemd", tier: "back" },
-  { program: "modprobe", package: "kmod", tier: "back" },
-  { program: "corosync", package: "corosync", tier: "back" },
-  { program: "corosync-qdevice", package: "corosync-qdevice", tier: "back" },
-  { program: "corosync-qnetd", package: "corosync-qnetd", tier: "back" },
-  { program: "pacemakerd", package: "pacemaker", tier: "back" },
-  { program: "crm_mon", package: "pacemaker-cli-utils", tier: "back" },
-  { program: "/usr/lib/ocf/resource.d/heartbeat/pgsql", package: "resource-agents", tier: "back" },
-  { program: `${postgresBinDir() ?? ""}/initdb`, package: "postgresql", tier: "back" },
-  { program: "mkfs.ext4", package: "e2fsprogs", tier: "back" },
-  { program: "losetup", package: "mount", tier: "back" },
-];
-
-/** Optional programs: the lab runs without them, but omits the parts that need them. */
-const optionalPrograms: { program: string; package: string; tier: Tier }[] = [
-  { program: brokerPath, package: "mosquitto", tier: "back" },
-  { program: poolerPath, package: "pgbouncer", tier: "back" },
-];
 
 const namespaces =
   "--mount --net --pid --ipc --uts --cgroup --fork --kill-child --mount-proc --propagation private".split(
@@ -79,7 +46,8 @@ export async function preflight(): Promise<Preflight> {
   const root = process.getuid?.() === 0;
   const unshareFlags = root ? namespaces : ["--user", "--map-root-user", ...namespaces];
   const namespacesRefused = await tryNamespaces(unshareFlags, root);
-  const missing = programs.filter(({ program }) => !isInstalled(program));
+  const osRelease = await readFile("/etc/os-release", "utf8").catch(() => "");
+  const missing = labPrograms(osRelease).filter(({ program }) => !isInstalled(program));
   const systemdRefused = await whyNoSystemd(root);
   const backTierRefused = await whyNoBackTier(systemdRefused, missing);
   const frontRefused = namespacesRefused ?? (await whyNoFrontTier(missing, unshareFlags));
@@ -107,11 +75,8 @@ export async function preflight(): Promise<Preflight> {
 function limitsOf(backTierRefused: string | null, lacking: Preflight["missing"]): string[] {
   if (backTierRefused !== null) return [backTierRefused];
   if (lacking.length === 0) return [];
-  return [`The message queue is disabled. To enable it, run as root: ${installCommand(lacking)}`];
-}
-
-function packagesOf(missing: Preflight["missing"]): string[] {
-  return [...new Set(missing.map((entry) => entry.package))];
+  const names = packagesOf(lacking).join(" and ");
+  return [`The lab runs without ${names}. For a complete lab, run as root: ${installCommand(lacking)}`];
 }
 
 function installCommand(missing: Preflight["missing"]): string {

@@ -9,7 +9,8 @@ import { fileURLToPath } from "node:url";
 import { requestLab } from "./client.ts";
 import { removeCgroupOnExit } from "./control-group.ts";
 import { labPaths } from "./paths.ts";
-import { type Preflight, preflight, systemdPath } from "./preflight.ts";
+import { type Preflight, preflight } from "./preflight.ts";
+import { systemdPath } from "./programs.ts";
 import type { PairChoice } from "./topology.ts";
 
 /** The lab's exit codes: 0 = stopped on request, 1 = failed, 3 = this machine cannot run it. */

@@ -101,7 +101,7 @@ const allowed: Record<string, readonly string[]> = {
     "types:core",
   ],
   e2e: ["testkit", "core/fleet", "core/doctor/coverage"],
-  scripts: ["spec"],
+  scripts: ["spec", "tidy/source"],
 };
 
 /** Tests may also use the test kit, sockets, and the trial of the kernel's rules. */
@@ -158,14 +158,24 @@ it("imports between workspaces go only where the table allows", () => {
   expect(wrong).toEqual([]);
 });
 
-/** The package is built with the CLI's bundler and takes its fields from the root manifest. Neither has a package name. */
-const importedByPath = ["apps/cli/build.mjs", "package.json"];
+/** The package is built with the CLI's bundler and takes its fields from the root manifest. Like the test projects, neither has a package name. */
+const importedByPath = ["apps/cli/build.mjs", "package.json", "vitest.config.ts"];
+
+/** The setup and the lab's check read it before npm has linked the workspaces. */
+const packageNames = "packages/core/src/fleet/distributions.ts";
+
+it("the table of package names imports nothing", () => {
+  expect(files.find(({ name }) => name === packageNames)?.imports).toEqual([]);
+});
 
 it("no import reaches into another workspace by path", () => {
   const wrong = files.flatMap(({ name, imports }) =>
     imports
       .filter(
         ({ target }) => !(folderOf(name) === "scripts" && importedByPath.includes(resolved(name, target))),
+      )
+      .filter(
+        ({ target }) => !(/^(scripts|apps\/lab)\//.test(name) && resolved(name, target) === packageNames),
       )
       .filter(({ target }) => target.startsWith(".") && folderOf(resolved(name, target)) !== folderOf(name))
       .map(({ target }) => `${name} imports ${target}: use the package's name, @bulkhead/...`),
@@ -225,6 +235,7 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
     "agent-features.ts": ["fleet", "wlbs", "mscs"],
     "schema.ts": ["evidence", "fleet", "wlbs", "mscs", "outside", "doctor", "pools", "proposal"],
     pools: ["fleet", "format", "mscs", "plan"],
+    firewall: ["fleet"],
     draft: ["fleet", "plan"],
     proposal: ["draft", "fleet", "mscs", "plan", "secrets"],
     doctor: [
