@@ -67,7 +67,7 @@ const withJsx = ["apps/console/**/*.test.ts"];
 const experimental = { viteModuleRunner: false, nodeLoader: false };
 
 /** A file belongs to the first project that includes it. Files that share a process load their imports only once. */
-const projects = [
+export const projects = [
   { name: "integration in real time", ...realTime, experimental },
   { name: "integration alone", include: integrationAlone, experimental },
   { name: "integration", include: integration, experimental, isolate: false },

@@ -7,7 +7,7 @@ const executablePath = process.env.CHROMIUM_PATH;
 export default defineConfig({
   testDir: "browser",
   ...(process.env.BULKHEAD_LONG !== "1" && { testIgnore: "*.long.spec.ts", grepInvert: /@long/ }),
-  outputDir: "../test-results",
+  outputDir: "../test-results/browser",
   workers: 1,
   fullyParallel: false,
   timeout: 60_000,

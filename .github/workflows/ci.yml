@@ -30,6 +30,11 @@ jobs:
           package-manager-cache: false
       # The lab needs root for its namespaces and system packages.
       - run: sudo env "PATH=$PATH" CI=true .ci/run
+      - if: always()
+        uses: actions/upload-artifact@v4
+        with:
+          name: timings
+          path: test-results/timings
       - if: failure()
         uses: ./.github/actions/keep-logs
         with:

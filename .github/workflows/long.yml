@@ -47,7 +47,7 @@ jobs:
           node-version: 24
           package-manager-cache: false
       # The lab needs root for its namespaces and system packages.
-      - run: sudo env "PATH=$PATH" CI=true npm test -- --long --only "$SLICE"
+      - run: sudo env "PATH=$PATH" CI=true BULKHEAD_CI=1 npm test -- --long --only "$SLICE"
         env:
           SLICE: ${{ matrix.slice }}
       - if: failure()

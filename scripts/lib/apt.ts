@@ -34,6 +34,11 @@ const services = [
   "prometheus-alertmanager",
 ];
 
+/** The content of /etc/os-release; empty on a system without it. */
+export function osRelease(): string {
+  return fs.existsSync("/etc/os-release") ? fs.readFileSync("/etc/os-release", "utf8") : "";
+}
+
 export async function canInstall(): Promise<boolean> {
   return (
     process.platform === "linux" &&
@@ -108,6 +113,7 @@ async function aptInstall(packages: string[]): Promise<void> {
       "-y",
       "-qq",
       "--no-install-recommends",
+      "--no-upgrade",
       "-o",
       "Dpkg::Options::=--force-confold",
       "-o",

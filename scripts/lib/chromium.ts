@@ -1,7 +1,8 @@
 /** Finds a Chromium for the browser tests: an installed one, else the system package, else Playwright's download. */
 import fs from "node:fs";
 import path from "node:path";
-import { canInstall, installSystemPackages } from "./apt.ts";
+import { osReleaseField } from "../../packages/core/src/fleet/distributions.ts";
+import { canInstall, installSystemPackages, osRelease } from "./apt.ts";
 import { attempt } from "./run.ts";
 
 const names = [
@@ -24,6 +25,12 @@ export async function findChromium(): Promise<string | null> {
     }
   }
   return download();
+}
+
+/** For an installation together with other packages, which all fail if one is unknown. Ubuntu has no such package. */
+export function missingChromiumPackages(): string[] {
+  const isDebian = osReleaseField(osRelease(), "ID") === "debian";
+  return isDebian && findInstalled() === null ? ["chromium-headless-shell"] : [];
 }
 
 function findInstalled(): string | null {

@@ -59,7 +59,7 @@ export async function confirmLabPackages({
   return async () => (isConfirmed && (await installConfirmed(request)) ? labCheck() : check);
 }
 
-async function labCheck(): Promise<LabCheck> {
+export async function labCheck(): Promise<LabCheck> {
   const { stdout, output } = await attempt(runtimeNode(), [programFile("check")], { cwd: root });
   try {
     return JSON.parse(stdout) as LabCheck;

@@ -41,12 +41,6 @@ export async function setUpPackages(): Promise<void> {
 export async function setUpControllerBuilds(): Promise<void> {
   const bundling = "scripts/lib/bundling.mjs";
   const agentPackages = ["core", "protocol", "nft", "net", "runtime", "pacemaker"];
-  const client: Build = {
-    title: "Prisma client",
-    sources: ["prisma/schema.prisma", "packages/db/generate.mjs"],
-    outputs: ["packages/db/src/generated"],
-    make: script("packages/db/generate.mjs"),
-  };
   const program: Build = {
     title: "Command line",
     sources: [bundling, "apps/cli", "apps/controller/src", "packages", "prisma/schema.prisma"],
@@ -66,13 +60,25 @@ export async function setUpControllerBuilds(): Promise<void> {
     make: script("packages/api/src/openapi/build-program.ts"),
   };
   // The command line's bundle contains the Prisma client.
-  await build([client, program], [agent, description]);
+  await build([prismaClient, program], [agent, description]);
 }
 
 const script =
   (file: string): Build["make"] =>
   (onStart) =>
     run(runtimeNode(), [file], { cwd: root, onStart });
+
+const prismaClient: Build = {
+  title: "Prisma client",
+  sources: ["prisma/schema.prisma", "packages/db/generate.mjs"],
+  outputs: ["packages/db/src/generated"],
+  make: script("packages/db/generate.mjs"),
+};
+
+/** The only build that the source itself imports. */
+export function setUpPrismaClient(): Promise<void> {
+  return build([prismaClient]);
+}
 
 /** Installs the binaries of the embedded PostgreSQL. */
 export async function setUpPostgres(): Promise<void> {

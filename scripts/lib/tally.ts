@@ -26,6 +26,19 @@ export class Tally {
     this.skipped.push(`${name}: ${reason}`);
   }
 
+  /** Turns the skips that match into failures. */
+  failSkipped(matches: (skip: string) => boolean): void {
+    for (const skip of this.skipped.splice(0))
+      if (matches(skip)) this.failed.push(`${skip} (skipped, which CI does not allow)`);
+      else this.skipped.push(skip);
+  }
+
+  add({ passed, failed, skipped }: Tally): void {
+    this.passed += passed;
+    this.failed.push(...failed);
+    this.skipped.push(...skipped);
+  }
+
   /**
    * Counts a Vitest JSON report. Returns false if there is none, which means that the run itself failed. Vitest also reports
    * the tests that were not selected as skipped.

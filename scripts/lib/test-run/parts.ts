@@ -1,19 +1,14 @@
 /** The parts of the quick check and of CI, in the order in which they run. `slices.ts` has those of `--long`. */
 import { releases } from "../releases.ts";
 import type { Part } from "./part.ts";
-import {
-  canBuildSystems,
-  installAnsible,
-  installIntegrationPrograms,
-  installKeepalived,
-} from "./programs.ts";
+import { ansible, integrationPrograms, keepalived, systemBuilder } from "./programs.ts";
 import { runBrowser, runProjects, runSuite } from "./runners.ts";
-import { staticChecks } from "./static-checks.ts";
+import { shellCheck, staticChecks } from "./static-checks.ts";
 import { onFakeFleet, onOwnMachines, withConsole } from "./systems.ts";
 import type { TestRun } from "./test-run.ts";
 
 export const quickParts: readonly Part[] = [
-  { name: "static", title: "Types, lint, format and unused code", run: staticChecks },
+  { name: "static", title: "Types, lint, format and unused code", programs: shellCheck, run: staticChecks },
   { name: "unit", title: "Unit and database tests", run: unit },
   {
     name: "simulation",
@@ -30,8 +25,19 @@ export const quickParts: readonly Part[] = [
 ];
 
 export const ciParts: readonly Part[] = [
-  { name: "integration", title: "Controllers, resource agents and packets", run: integration },
-  { name: "pacemaker", title: "The other major version of Pacemaker", needs: "back", run: otherPacemaker },
+  {
+    name: "integration",
+    title: "Controllers, resource agents and packets",
+    programs: integrationPrograms,
+    run: integration,
+  },
+  {
+    name: "pacemaker",
+    title: "The other major version of Pacemaker",
+    needs: "back",
+    programs: systemBuilder,
+    run: otherPacemaker,
+  },
   {
     name: "forms",
     title: "The console without a lab",
@@ -48,13 +54,15 @@ export const ciParts: readonly Part[] = [
     name: "shared-disk",
     title: "A lab with a shared disk, on this machine's system",
     needs: "front",
-    covers: ["src/lab/drill.test.ts", "src/lab/patch.test.ts"],
+    programs: keepalived,
+    covers: ["audit-export", "drill", "patch", "truth-judge"].map((file) => `src/lab/${file}.test.ts`),
     run: sharedDisk,
   },
   {
     name: "replicated",
     title: "A lab with a replicated pair, on bare Debian 13",
     needs: "back",
+    programs: { ...ansible, ...systemBuilder },
     covers: ["src/bare-debian"],
     run: replicated,
   },
@@ -73,14 +81,13 @@ function smoke(run: TestRun): Promise<void> {
 }
 
 async function integration(run: TestRun): Promise<void> {
-  await installIntegrationPrograms(run);
+  await run.prepareMachine();
   await runProjects(run, "integration");
 }
 
 async function otherPacemaker(run: TestRun): Promise<void> {
   const args = ["--project=integration*", "packages/pacemaker/"];
-  if (await canBuildSystems(run))
-    await runProjects(run, "unit", { args, wrapper: ["e2e/src/machines/pacemaker-program.ts"] });
+  await runProjects(run, "unit", { args, wrapper: ["e2e/src/machines/pacemaker-program.ts"] });
 }
 
 async function forms(run: TestRun): Promise<void> {
@@ -91,7 +98,6 @@ async function forms(run: TestRun): Promise<void> {
 }
 
 async function sharedDisk(run: TestRun): Promise<void> {
-  await installKeepalived();
   await withConsole(run, async (env) => {
     // The first test creates the admin.
     await runBrowser(run, env, ["--grep=the setup link|@lab"]);
@@ -100,7 +106,6 @@ async function sharedDisk(run: TestRun): Promise<void> {
 }
 
 async function replicated(run: TestRun): Promise<void> {
-  await installAnsible();
   const env = { BULKHEAD_RELEASE: releases.at(-1)?.commit };
-  if (await canBuildSystems(run)) await onOwnMachines(run, "bare-debian", { variant: "trixie", env });
+  await onOwnMachines(run, "bare-debian", { variant: "trixie", env });
 }

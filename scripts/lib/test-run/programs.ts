@@ -1,38 +1,62 @@
-/** Installs the system programs that tests use. */
-import { installSystemPackages } from "../apt.ts";
-import { attempt } from "../run.ts";
-import { installReceivers } from "./receivers.ts";
-import type { TestRun } from "./test-run.ts";
+/** The system programs that tests use, and their installation. */
+import fs from "node:fs";
+import path from "node:path";
+import { canInstall, installSystemPackages } from "../apt.ts";
+import { missingChromiumPackages } from "../chromium.ts";
+import { labCheck } from "../lab.ts";
 
-/** Installs the packages that are missing. Returns whether all are installed afterward. */
-export async function installPrograms(
-  packageByProgram: Record<string, string>,
-  purpose: string,
-): Promise<boolean> {
-  const packages: string[] = [];
-  for (const [program, name] of Object.entries(packageByProgram))
-    if ((await attempt("sh", ["-c", `command -v ${program}`])).code !== 0) packages.push(name);
-  return installSystemPackages({ packages, purpose, assumeYes: true });
+/** Space-separated package names, by the name of a program or by the absolute path of a file. A path can be a glob pattern. */
+export type Programs = Readonly<Record<string, string>>;
+
+export const keepalived: Programs = { keepalived: "keepalived", killall: "psmisc" };
+
+export const ansible: Programs = { "ansible-playbook": "ansible-core" };
+
+/** On Ubuntu, mmdebstrap doesn't bring the keys of Debian's archive along. */
+export const systemBuilder: Programs = {
+  mmdebstrap: "mmdebstrap",
+  "/usr/share/keyrings/debian-archive-keyring.*": "debian-archive-keyring",
+};
+
+export const integrationPrograms: Programs = {
+  curl: "curl",
+  jq: "jq",
+  zsh: "zsh",
+  fish: "fish",
+  ...keepalived,
+  rsyslogd: "rsyslog",
+  "/usr/lib/*/rsyslog/lmnsd_gtls.so": "rsyslog-gnutls",
+  "/usr/lib/*/rsyslog/lmnsd_ossl.so": "rsyslog-openssl",
+  aiosmtpd: "python3-aiosmtpd",
+  webhook: "webhook",
+  prometheus: "prometheus",
+  "prometheus-alertmanager": "prometheus-alertmanager",
+};
+
+function missingPackages(programs: Programs): string[] {
+  const folders = (process.env.PATH ?? "").split(path.delimiter);
+  const isInstalled = (name: string): boolean =>
+    path.isAbsolute(name)
+      ? fs.globSync(name).length > 0
+      : folders.some((folder) => fs.existsSync(path.join(folder, name)));
+  return Object.entries(programs).flatMap(([name, names]) => (isInstalled(name) ? [] : names.split(" ")));
 }
 
-export const installKeepalived = (): Promise<boolean> =>
-  installPrograms({ keepalived: "keepalived", killall: "psmisc" }, "the tests with keepalived");
+export const hasPrograms = (programs: Programs): boolean => missingPackages(programs).length === 0;
 
-export const installAnsible = (): Promise<boolean> =>
-  installPrograms({ "ansible-playbook": "ansible-core" }, "the enrollment playbook");
-
-/** Skips the tests on bare machines if they cannot be built. */
-export async function canBuildSystems({ tally }: TestRun): Promise<boolean> {
-  const hasTool = await installPrograms({ mmdebstrap: "mmdebstrap" }, "bare machines");
-  if (!hasTool) tally.skip("bare Debian machines", "mmdebstrap is missing");
-  return hasTool;
+function install(packages: readonly string[]): Promise<boolean> {
+  return installSystemPackages({ packages: [...new Set(packages)], purpose: "the tests", assumeYes: true });
 }
 
-export async function installIntegrationPrograms(run: TestRun): Promise<void> {
-  await run.prepareMachine();
-  await installPrograms({ curl: "curl", jq: "jq", zsh: "zsh", fish: "fish" }, "the command line's tests");
-  await installKeepalived();
-  if (run.isLong && process.arch === "x64")
-    await installPrograms({ "linux.uml": "user-mode-linux", modprobe: "kmod" }, "a kernel with IPVS");
-  await installReceivers();
+/** Resolves with the packages whose programs are still missing. */
+export async function installPrograms(programs: Programs): Promise<string[]> {
+  await install(missingPackages(programs));
+  return missingPackages(programs);
+}
+
+/** Installs these programs, the lab's and the browser in one call of apt. If that fails, each part still installs its own. */
+export async function installAtOnce(programs: readonly Programs[]): Promise<void> {
+  if (!(await canInstall())) return;
+  const { missingPackages: ofLab = [] } = await labCheck();
+  await install([...ofLab, ...missingChromiumPackages(), ...programs.flatMap(missingPackages)]);
 }

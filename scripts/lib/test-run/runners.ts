@@ -17,6 +17,8 @@ export interface VitestOptions {
   args?: readonly string[];
   /** A regular expression for the names of the tests. `--grep` narrows it further. */
   names?: string;
+  /** Runs only the tests with the tag `long`. */
+  onlyTagged?: boolean;
   /** Runs at a low priority, and shows no progress. At the lowest, a busy machine would starve it. */
   inBackground?: boolean;
 }
@@ -29,6 +31,11 @@ export function runProjects(run: TestRun, name: string, options: VitestOptions =
   return vitest(run, name, { ...options, args });
 }
 
+/** Runs test files of the root configuration, whichever projects they belong to. */
+export function runFiles(run: TestRun, files: readonly string[]): Promise<void> {
+  return vitest(run, "files", { args: ["--config=vitest.config.ts", ...files] });
+}
+
 /** Runs the tests in a folder of `e2e/src`. */
 export function runSuite(run: TestRun, folder: string, options: VitestOptions): Promise<void> {
   const args = [`--config=e2e/src/${folder}/vitest.config.ts`, ...(options.args ?? [])];
@@ -37,7 +44,7 @@ export function runSuite(run: TestRun, folder: string, options: VitestOptions): 
 
 async function vitest(run: TestRun, name: string, options: VitestOptions): Promise<void> {
   const { tally, isLong, grep } = run;
-  const { args = [], names = "", env = {}, wrapper = [], inBackground = false } = options;
+  const { args = [], names = "", env = {}, wrapper = [], onlyTagged = false, inBackground = false } = options;
   const directory = run.logDirectory(name);
   const file = path.join(directory, "report.json");
   const pattern = `^(?=.*(?:${grep}))(?=${names})`;
@@ -51,13 +58,15 @@ async function vitest(run: TestRun, name: string, options: VitestOptions): Promi
     ...["verbose", reporter("progress"), reporter("json")].map((each) => `--reporter=${each}`),
     `--outputFile.json=${file}`,
     ...(isLong ? [] : ["--tags-filter=!long"]),
+    ...(onlyTagged ? ["--tags-filter=long"] : []),
     ...(grep + names === "" ? [] : [`--testNamePattern=${pattern}`, "--passWithNoTests"]),
   ];
   const failedBefore = tally.failed.length;
   const result = await runLogged(argv, { directory, env, inBackground });
   const hasReport = tally.vitest(
     file,
-    ({ tags, fullName }) => (isLong || !tags.includes("long")) && new RegExp(pattern).test(fullName),
+    ({ tags, fullName }) =>
+      (tags.includes("long") ? isLong : !onlyTagged) && new RegExp(pattern).test(fullName),
   );
   if (!hasReport || (result.code !== 0 && tally.failed.length === failedBefore))
     tally.fail(name, `Vitest exited with ${result.code}: ${result.output.slice(-400)}`);

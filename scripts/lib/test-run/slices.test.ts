@@ -1,11 +1,12 @@
-import { globSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, it } from "vitest";
 import { root } from "../../bootstrap.mjs";
+import { filesWithLongVariants } from "./long-variants.ts";
 import { ciParts, quickParts } from "./parts.ts";
 import { slices } from "./slices.ts";
 
-const parts = [...new Set([...quickParts, ...ciParts, ...slices])];
+const parts = [...quickParts, ...ciParts, ...slices];
 const covered = parts.flatMap(({ covers = [] }) => covers);
 const files = globSync(["src/**/*.test.ts", "browser/*.spec.ts"], { cwd: path.join(root, "e2e") });
 const isIn = (file: string, place: string) => file === place || path.dirname(file) === place;
@@ -20,4 +21,25 @@ it("names only tests that exist", () => {
 
 it("gives each part its own name", () => {
   expect(new Set(parts.map(({ name }) => name)).size).toBe(parts.length);
+});
+
+it("finds each kind of long variant, and no other file", () => {
+  const found = filesWithLongVariants();
+  for (const name of [
+    "apps/lab/src/lab.long.test.ts",
+    "agents/node/src/bundle.test.ts",
+    "packages/spec/src/names.fuzz.ts",
+  ])
+    expect(found).toContain(name);
+  expect(found).not.toContain("packages/core/src/mscs/replication/decide.test.ts");
+});
+
+it("leaves the choice of a size to the test file, where the slices look for it", () => {
+  const helpers = globSync("{agents,apps,packages}/*/src/**/*.ts", { cwd: root }).filter(
+    (name) =>
+      !/\.(test|fuzz)\.ts$/.test(name) &&
+      readFileSync(path.join(root, name), "utf8").includes("BULKHEAD_LONG"),
+  );
+  // Its test reads the variable too.
+  expect(helpers).toEqual(["agents/wlbs/src/testing/faults/high-load-scenario.ts"]);
 });

@@ -1,19 +1,20 @@
 /** The slices of `--long`. Each has a system of its own. Split one that takes more than 20 minutes, unless it is a single test. */
+import { distributionOf } from "../../../packages/core/src/fleet/distributions.ts";
+import { osRelease } from "../apt.ts";
 import { findChromium } from "../chromium.ts";
 import { releases } from "../releases.ts";
 import { runtimeNode } from "../setup.ts";
+import { filesWithLongVariants } from "./long-variants.ts";
 import type { Part } from "./part.ts";
-import { ciParts, quickParts } from "./parts.ts";
-import {
-  canBuildSystems,
-  installAnsible,
-  installIntegrationPrograms,
-  installKeepalived,
-  installPrograms,
-} from "./programs.ts";
+import { ansible, integrationPrograms, keepalived, type Programs, systemBuilder } from "./programs.ts";
 import { runBrowser, runProjects, runSuite } from "./runners.ts";
 import { type MachineOptions, onOwnMachines, onProduct, withConsole } from "./systems.ts";
 import type { TestRun } from "./test-run.ts";
+
+export interface Slice extends Part {
+  /** It must pass on the very commit that is released. */
+  isUpgrade?: true;
+}
 
 interface Tests extends MachineOptions {
   /** A folder of `e2e/src`. */
@@ -22,20 +23,22 @@ interface Tests extends MachineOptions {
   files?: readonly string[];
   /** The `--pairs` of the lab that `npm start` gives them. Without it, they start their own machines. */
   pairs?: string;
-  /** The slice is skipped if this resolves with false. */
-  prepare?(run: TestRun): Promise<boolean>;
+  programs?: Programs;
 }
 
-function slice(name: string, title: string, { folder, files, pairs, prepare, ...rest }: Tests): Part {
-  const covers = files?.map((file) => `src/${folder}/${file}.test.ts`) ?? [`src/${folder}`];
+const placesOf = (folder: string, files: readonly string[]): string[] =>
+  files.map((file) => `src/${folder}/${file}.test.ts`);
+
+function slice(name: string, title: string, { folder, files, pairs, programs = {}, ...rest }: Tests): Part {
+  const covers = files ? placesOf(folder, files) : [`src/${folder}`];
   const options = { ...rest, args: files ? covers.map((file) => `e2e/${file}`) : [] };
   return {
     name,
     title,
-    needs: folder === "lab" ? "front" : "back",
+    needs: "back",
+    programs,
     covers,
     async run(run) {
-      if ((await prepare?.(run)) === false) return;
       if (pairs) await onProduct(run, { pairs }, (env) => runSuite(run, folder, { ...options, env }));
       else await onOwnMachines(run, folder, options);
     },
@@ -49,28 +52,44 @@ function halves(name: string, title: string, tests: Tests & { names: string }): 
   );
 }
 
+/** CI runs the untagged tests of these files, and the tagged ones don't build on them. */
+const sharedWithCi = ["doctor", "outside", "pair-commands", "pair-faults", "truth"];
+
+const labPrograms: Programs = {
+  ...keepalived,
+  ipmi_sim: "openipmi",
+  ipmitool: "ipmitool",
+  fence_ipmilan: distributionOf(osRelease()).packages.fencing,
+  sbd: "sbd",
+  "iptables-nft": "iptables",
+  ping: "iputils-ping",
+};
+
 function inLab(name: string, title: string, files: readonly string[]): Part {
-  return slice(name, title, { folder: "lab", pairs: "one", files, prepare: installLabPrograms });
+  async function tests(run: TestRun, env: NodeJS.ProcessEnv): Promise<void> {
+    for (const onlyTagged of [true, false]) {
+      const chosen = files.filter((file) => sharedWithCi.includes(file) === onlyTagged);
+      const args = placesOf("lab", chosen).map((file) => `e2e/${file}`);
+      if (args.length > 0) await runSuite(run, "lab", { args, env, onlyTagged });
+    }
+  }
+  return {
+    name,
+    title,
+    needs: "front",
+    programs: labPrograms,
+    covers: placesOf("lab", files),
+    run: (run) => onProduct(run, { pairs: "one" }, (env) => tests(run, env)),
+  };
 }
 
-function ofCoverage(file: string, subject: string, programs: Record<string, string>): Part {
+function ofCoverage(file: string, subject: string, programs: Programs): Part {
   return slice(`coverage-${file}`, `Partial faults of ${subject}`, {
     folder: "coverage",
     files: [file],
     pairs: file === "replicated" ? file : "one",
-    prepare: () => installPrograms(programs, "the table of faults").then(() => true),
+    programs,
   });
-}
-
-async function installLabPrograms(): Promise<true> {
-  await installKeepalived();
-  await installPrograms(
-    { ipmi_sim: "openipmi", ipmitool: "ipmitool", fence_ipmilan: "fence-agents", sbd: "sbd" },
-    "fencing",
-  );
-  await installPrograms({ "iptables-nft": "iptables" }, "a container's forwarded port");
-  await installPrograms({ ping: "iputils-ping" }, "a group's gateway check");
-  return true;
 }
 
 /** `console.spec.ts` creates the admin, so it always runs. */
@@ -79,31 +98,65 @@ function inBrowser(name: string, title: string, specs: readonly string[]): Part 
   return { name, title, covers, run: (run) => withConsole(run, (env) => runBrowser(run, env, covers)) };
 }
 
-function integration(name: string, title: string, args: readonly string[]): Part {
+interface Variants {
+  /** The projects of `vitest.config.ts` whose names start with this. */
+  project: string;
+  /** Selects among the files that have long variants. Default: all. */
+  has?(file: string): boolean;
+  args?: readonly string[];
+  programs?: Programs;
+}
+
+/** Runs whole files, because a long test can build on those before it. */
+function variants(name: string, title: string, { project, has, args = [], programs = {} }: Variants): Part {
   return {
     name,
     title,
+    programs,
     async run(run) {
-      await installIntegrationPrograms(run);
-      await runProjects(run, "integration", { args });
+      await run.prepareMachine();
+      const files = filesWithLongVariants().filter((file) => has?.(file) ?? true);
+      // Without a file, Vitest would run them all.
+      if (files.length > 0) await runProjects(run, project, { args: [...args, ...files] });
     },
   };
 }
 
-const [randomJobs, comparison] = ["approved-work.test.ts", "keepalived.lab.test.ts"];
-/** Each starts 32 agents, which need the whole machine. */
-const largeClusters = ["sizes.lab.long.test.ts", "blocked-heartbeats.lab.test.ts"];
-const shards = [1, 2, 3];
+/** A file belongs to the first slice whose pattern matches it. */
+const integrationSlices = [
+  { name: "random-jobs", title: "Jobs among random commands and faults", files: /\/approved-work\./ },
+  {
+    name: "import",
+    title: "Configurations under keepalived and under their import",
+    files: /\/keepalived\.lab\./,
+    // For a kernel with IPVS.
+    programs: process.arch === "x64" ? { "linux.uml": "user-mode-linux", modprobe: "kmod" } : {},
+  },
+  {
+    name: "front-sizes",
+    title: "Clusters of up to 32 hosts",
+    files: /\/(sizes|blocked-heartbeats)\.lab\./,
+    // Each starts 32 agents, which need the whole machine.
+    args: ["--no-file-parallelism"],
+  },
+  { name: "long-packets", title: "Packets at full size", files: /^(agents\/wlbs|packages\/nft)\// },
+  { name: "long-resource-agents", title: "Long tests of resource agents", files: /^agents\/mscs\// },
+  { name: "long-integration", title: "Long tests of controllers, the lab and the package", files: /^/ },
+].map(({ name, title, programs, args = [] }, index, all) =>
+  variants(name, title, {
+    project: "integration",
+    has: (file) => all.findIndex(({ files }) => files.test(file)) === index,
+    args,
+    programs: { ...integrationPrograms, ...programs },
+  }),
+);
+
 const replicatedLab = { folder: "replicated", pairs: "replicated" };
 const plannedLab = { folder: "planned", pairs: "replicated" };
 const postgresqlLab = { folder: "postgresql", pairs: "replicated" };
 
 function onBareSystem(variant: string): Part[] {
-  const prepare = async (run: TestRun): Promise<boolean> => {
-    await installAnsible();
-    return await canBuildSystems(run);
-  };
-  const machines = { folder: "machines", variant, prepare };
+  const machines = { folder: "machines", variant, programs: { ...ansible, ...systemBuilder } };
   return [
     slice(`machines-${variant}`, `From install to uninstall on ${variant}`, {
       ...machines,
@@ -121,27 +174,22 @@ function onBareSystem(variant: string): Part[] {
 }
 
 function onVirtualMachines(file: string): Part {
-  return slice(`vms-${file}`, `Virtual machines: ${file}`, {
+  const part = slice(`vms-${file}`, `Virtual machines: ${file}`, {
     folder: "vms",
     files: [file],
     variant: "bookworm",
     // The machines reach the controller directly, in a network namespace where its default port is free.
     env: { BULKHEAD_URL: "http://127.0.0.1:7700" },
     wrapper: ["e2e/src/vms/main.ts", runtimeNode()],
-    prepare: canRunVirtualMachines,
+    programs: {
+      ...systemBuilder,
+      "qemu-system-x86_64": "qemu-system-x86",
+      "qemu-img": "qemu-utils",
+      ipmi_sim: "openipmi",
+    },
   });
-}
-
-async function canRunVirtualMachines({ tally }: TestRun): Promise<boolean> {
-  const programs = {
-    mmdebstrap: "mmdebstrap",
-    "qemu-system-x86_64": "qemu-system-x86",
-    "qemu-img": "qemu-utils",
-    ipmi_sim: "openipmi",
-  };
-  const isPossible = process.arch === "x64" && (await installPrograms(programs, "virtual machines"));
-  if (!isPossible) tally.skip("virtual machines", "they need x86-64, QEMU, OpenIPMI and mmdebstrap");
-  return isPossible;
+  if (process.arch === "x64") return part;
+  return { ...part, programs: {}, run: async ({ tally }) => tally.skip(part.name, "it needs x86-64") };
 }
 
 async function npmPackage(run: TestRun): Promise<void> {
@@ -150,33 +198,22 @@ async function npmPackage(run: TestRun): Promise<void> {
   else await onOwnMachines(run, "packaged", { sharesData: true, env: { CHROMIUM_PATH: chromium } });
 }
 
-export const slices: readonly Part[] = [
-  ...[...quickParts, ...ciParts].filter(({ name }) => ["unit", "simulation", "exploration"].includes(name)),
-  ...shards.map((shard) =>
-    integration(
-      `integration-${shard}`,
-      `Controllers, resource agents and packets, ${shard} of ${shards.length}`,
-      [
-        `--shard=${shard}/${shards.length}`,
-        ...[randomJobs, comparison, ...largeClusters].map((file) => `--exclude=**/${file}`),
-      ],
-    ),
-  ),
-  integration("random-jobs", "Jobs among random commands and faults", [randomJobs]),
-  integration("import", "Configurations under keepalived and under their import", [comparison]),
-  integration("front-sizes", "Clusters of up to 32 hosts", ["--no-file-parallelism", ...largeClusters]),
+export const slices: readonly Slice[] = [
+  variants("long-unit", "Unit and database tests at full size", { project: "unit" }),
+  variants("long-simulation", "Simulations and fuzzers at full size", { project: "simulation" }),
+  variants("long-exploration", "Exhaustive simulations with every setting", { project: "exploration" }),
+  ...integrationSlices,
   inLab("front-commands", "Commands, port lists and the API", [
     "front-commands",
     "port-lists.long",
     "api-client.long",
-    "audit-export",
   ]),
   inLab("front-hosts", "Reboots, hooks and logs of hosts", [
     "front-host.long",
     "hooks.long",
     "node-details.long",
   ]),
-  inLab("truth", "Reports against a client's record", ["truth", "truth-judge", "outside", "evidence.long"]),
+  inLab("truth", "Reports against a client's record", ["truth", "outside", "evidence.long"]),
   inLab("rollback", "Rollbacks and the doctor", ["rollback", "doctor"]),
   inLab("keepalived", "Switches from keepalived", ["keepalived"]),
   inLab("pair-commands", "Commands and faults of a pair", [
@@ -230,17 +267,13 @@ export const slices: readonly Part[] = [
   slice("planned-routine", "Checks of backups, and the guide to routine work", {
     ...plannedLab,
     files: ["backups", "routine"],
-    prepare: () =>
-      installPrograms(
-        {
-          pgbackrest: "pgbackrest",
-          certbot: "certbot",
-          pebble: "pebble",
-          sshd: "openssh-server",
-          haproxy: "haproxy",
-        },
-        "the guides",
-      ).then(() => true),
+    programs: {
+      pgbackrest: "pgbackrest",
+      certbot: "certbot",
+      pebble: "pebble",
+      sshd: "openssh-server",
+      haproxy: "haproxy",
+    },
   }),
   slice("crash", "A rollback whose controller is killed", { folder: "crash" }),
   ...halves("replica-faults", "Faults of a replicated pair", {
@@ -257,14 +290,17 @@ export const slices: readonly Part[] = [
   slice("postgresql-guides", "The guides to backups and major upgrades", {
     ...postgresqlLab,
     files: ["guides"],
-    prepare: () => installPrograms({ pgbackrest: "pgbackrest" }, "the backup guide").then(() => true),
+    programs: { pgbackrest: "pgbackrest" },
   }),
   slice("adoption", "Adoption of a running cluster", { folder: "adoption", pairs: "by-hand" }),
-  ...releases.map(({ version, commit }) =>
-    slice(`upgrade-${version}`, `An upgrade from ${version}`, {
-      folder: "upgrade",
-      variant: commit,
-      env: { BULKHEAD_RELEASE: commit },
+  ...releases.map(
+    ({ version, commit }): Slice => ({
+      isUpgrade: true,
+      ...slice(`upgrade-${version}`, `An upgrade from ${version}`, {
+        folder: "upgrade",
+        variant: commit,
+        env: { BULKHEAD_RELEASE: commit },
+      }),
     }),
   ),
   ...["bookworm", "trixie"].flatMap(onBareSystem),
@@ -273,7 +309,7 @@ export const slices: readonly Part[] = [
       folder: "machines",
       files: ["first-site.long"],
       variant,
-      prepare: canBuildSystems,
+      programs: systemBuilder,
     }),
   ),
   {
@@ -281,10 +317,8 @@ export const slices: readonly Part[] = [
     title: "Roles and New service on bare Debian 13",
     needs: "back",
     covers: ["browser/first-site.long.spec.ts"],
-    async run(run) {
-      if (await canBuildSystems(run))
-        await onProduct(run, { pairs: null }, (env) => runBrowser(run, env, ["first-site.long"]));
-    },
+    programs: systemBuilder,
+    run: (run) => onProduct(run, { pairs: null }, (env) => runBrowser(run, env, ["first-site.long"])),
   },
   { name: "npm-package", title: "The npm package", needs: "back", covers: ["src/packaged"], run: npmPackage },
   ...["coverage", "first-fleet", "front", "pair", "replicated", "watchdog-drbd"].map(onVirtualMachines),

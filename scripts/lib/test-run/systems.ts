@@ -27,7 +27,7 @@ export async function onProduct(
   // A longer token timeout, so that the load of the tests does not make healthy nodes look dead.
   const labArguments = pairs === null ? ["--no-lab"] : ["--token-ms", "3000", "--pairs", pairs];
   const { child, ready } = await startProduct(directory, labArguments);
-  run.system = child;
+  run.systems.push(child);
   try {
     const facts = await ready;
     const isUp = facts !== null && (pairs === null || facts.lab);
@@ -51,8 +51,9 @@ export async function withConsole(
   run: TestRun,
   tests: (env: NodeJS.ProcessEnv) => Promise<void>,
 ): Promise<void> {
-  const { possible, why } = await run.prepareMachine();
+  const { possible, why, limits = [] } = await run.prepareMachine();
   if (!possible) run.tally.skip("the lab", why ?? "not possible here");
+  for (const limit of limits) run.tally.skip("a part of the lab", limit);
   await onProduct(run, { pairs: possible ? "one" : null }, tests);
 }
 
