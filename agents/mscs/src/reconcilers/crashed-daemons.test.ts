@@ -3,9 +3,9 @@ import { silentLogger } from "@bulkhead/runtime";
 import { expect, it } from "vitest";
 import { createDaemonRestarter } from "./crashed-daemons.ts";
 
-const policy = (waitForFencing: boolean) =>
+const policy = (engine: MscsPolicy["engine"], waitForFencing: boolean) =>
   ({
-    engine: "made",
+    engine,
     groups: [{ resources: [{ type: "replicatedPostgresql", waitForFencing }] }],
   }) as unknown as MscsPolicy;
 
@@ -13,7 +13,7 @@ const policy = (waitForFencing: boolean) =>
 async function callsWithout(
   daemon: string,
   states: Record<string, string>,
-  { waitForFencing = false, startedAt = -60_000 } = {},
+  { engine = "made" as MscsPolicy["engine"], waitForFencing = false, startedAt = -60_000 } = {},
 ) {
   const calls: string[] = [];
   let now = 0;
@@ -29,7 +29,8 @@ async function callsWithout(
     log: silentLogger,
     runner: { units } as never,
   });
-  for (; now < 60_000; now += 1000) await restart(policy(waitForFencing), [{ name: daemon, running: false }]);
+  for (; now < 60_000; now += 1000)
+    await restart(policy(engine, waitForFencing), [{ name: daemon, running: false }]);
   return calls;
 }
 
@@ -51,6 +52,10 @@ it("leaves a stop to the admin, and a pair that waits for fencing to its fence d
     expect(await callsWithout("pacemaker-controld", { corosync: "active", pacemaker })).toEqual([]);
   expect(await callsWithout("pacemaker-based", running, { waitForFencing: true })).toEqual([]);
   expect(await callsWithout("corosync-qdevice", running)).toEqual([]);
+});
+
+it("never kills or starts the daemons of an adopted cluster", async () => {
+  expect(await callsWithout("pacemaker-based", running, { engine: "adopted" })).toEqual([]);
 });
 
 it("gives the daemons their time from Pacemaker's start, however long they were missing before it", async () => {
