@@ -45,4 +45,8 @@ export async function withConsole<T>(
 
 export class ConsoleTimeout extends Error {}
 
+/** PgBouncer has read the command and declined it. It uses one SQLSTATE for all reasons, and FATAL if it disconnects. */
+export const isRefusal = (error: unknown): boolean =>
+  error instanceof pg.DatabaseError && error.code === "08P01" && error.severity === "ERROR";
+
 export const quoteName = (name: string): string => pg.escapeIdentifier(name);

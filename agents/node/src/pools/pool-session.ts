@@ -19,6 +19,7 @@ export class PoolSession {
   #databases: Database[] = [];
   #pausedAt: number | null = null;
   #deadline: NodeJS.Timeout | undefined;
+  #lastChange: Promise<unknown> = Promise.resolve();
 
   /** `file` gets the undo record. */
   constructor(file: string) {
@@ -28,7 +29,7 @@ export class PoolSession {
   async run(request: PoolRequest): Promise<PoolReport> {
     const steps = {
       open: () => this.#open(request),
-      pause: () => this.#pause(request),
+      pause: () => this.#inTurn(() => this.#pause(request)),
       resume: () => this.#awaitPorts().then(() => this.#resume(false)),
       release: () => this.#resume(false),
       watch: () => this.#watch(),
@@ -104,13 +105,23 @@ export class PoolSession {
     }
   }
 
-  async #resume(isExpired: boolean): Promise<void> {
-    if (this.#pausedAt === null) return;
-    this.#report.pause = { ms: Math.round(performance.now() - this.#pausedAt), isExpired };
-    this.#pausedAt = null;
-    await this.#ask((query) => resumeDatabases(query, this.#record.paused));
-    clearTimeout(this.#deadline);
-    this.#store({ paused: [] });
+  /** After a failure, the pause still counts as open, so the timer and the undo record remain. */
+  #resume(isExpired: boolean): Promise<void> {
+    return this.#inTurn(async () => {
+      if (this.#pausedAt === null) return;
+      await this.#ask((query) => resumeDatabases(query, this.#record.paused));
+      this.#report.pause = { ms: Math.round(performance.now() - this.#pausedAt), isExpired };
+      this.#pausedAt = null;
+      clearTimeout(this.#deadline);
+      this.#store({ paused: [] });
+    });
+  }
+
+  /** The timer can fire during a request, and a RESUME must not overtake a PAUSE. */
+  #inTurn(change: () => Promise<void>): Promise<void> {
+    const result = this.#lastChange.then(change);
+    this.#lastChange = result.catch(() => undefined);
+    return result;
   }
 
   async #watch(): Promise<void> {
