@@ -64,7 +64,9 @@ test("the enroll dialog shows the packages, and the machines as they arrive", as
   await expect(dialog.getByLabel("Package command")).toHaveText(/^apt-get install .* nftables$/);
   await dialog.getByLabel("Purpose").selectOption("Witness");
   await dialog.getByLabel("Distribution").selectOption("SUSE");
-  await expect(dialog.getByLabel("Package command")).toHaveText(/^zypper install .* corosync-qnetd /);
+  await expect(dialog.getByLabel("Package command")).toHaveText(
+    /^sh -c '.* zypper install .*' - corosync-qnetd /,
+  );
 
   const token = await dialog.getByLabel("Enrollment token").textContent();
   const text = ({ publicKey }: ReturnType<typeof generateKeyPairSync>) =>

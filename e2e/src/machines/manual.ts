@@ -73,7 +73,7 @@ export function command(pattern: RegExp, own: Partial<Placeholders> = {}): strin
 }
 
 const installCommands = {
-  front: /^apt-get install \S+ nftables$/,
+  front: /^apt-get install (--\S+ )+nftables$/,
   pair: /^apt-get install .*pacemaker/,
   witness: /^apt-get install .*qnetd/,
 };

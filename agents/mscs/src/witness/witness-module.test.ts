@@ -65,7 +65,7 @@ it("restarts a witness that runs with other options", async () => {
 it("names the package that is missing", async () => {
   await using it = await bench(false);
   await expect(it.half.apply(policy, {})).rejects.toThrow(
-    "apt-get install --no-install-recommends corosync-qnetd",
+    "apt-get install --no-upgrade --no-install-recommends corosync-qnetd",
   );
   const status = it.half.status();
   expect(status.service === "witness" && status.witness.lastError).toContain("corosync-qnetd");

@@ -19,9 +19,9 @@ it.each([
 it("lists each package once, under the distribution's name for it", () => {
   expect(
     installCommand(distributionOf("ID=debian"), ["nftables", forAllDistributions("samba"), "nftables"]),
-  ).toBe("apt-get install --no-install-recommends nftables samba");
+  ).toBe("apt-get install --no-upgrade --no-install-recommends nftables samba");
   expect(installCommand(distributionOf("ID=sles"), ["witness"])).toBe(
-    "zypper install --no-recommends corosync-qnetd mozilla-nss-tools openssl",
+    `sh -c 'new=$(for p; do rpm -q --quiet $p || echo $p; done); [ -z "$new" ] || zypper install --no-recommends $new' - corosync-qnetd mozilla-nss-tools openssl`,
   );
 });
 

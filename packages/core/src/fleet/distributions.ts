@@ -24,9 +24,9 @@ export function forAllDistributions(names: string): PackageNames {
 
 export interface Distribution {
   family: "debian" | "redhat" | "suse";
-  /** The interactive install command, run as root and followed by package names. */
+  /** The interactive install command, run as root and followed by package names. It skips those that are installed. */
   install: string;
-  /** The non-interactive install script, which starts no daemon. */
+  /** The non-interactive install script, followed by package names. It skips those that are installed, and starts no daemon. */
   installUnattended: string;
   /** Space-separated package names. */
   packages: Readonly<Record<Requirement, string>>;
@@ -58,7 +58,7 @@ apt-get install -q -y -o DPkg::Lock::Timeout=300 --fix-broken --no-remove --no-u
 
 const debian: Distribution = {
   family: "debian",
-  install: "apt-get install --no-install-recommends",
+  install: "apt-get install --no-upgrade --no-install-recommends",
   installUnattended: unattendedApt,
   packages: {
     pair: "pacemaker pacemaker-cli-utils corosync corosync-qdevice resource-agents kmod psmisc nftables libnss3-tools openssl",
@@ -104,10 +104,46 @@ const ubuntu: Distribution = {
 export const clusterRepositories = ["highavailability", "rhel-*-highavailability-rpms"];
 const withClusterRepository = clusterRepositories.map((id) => `--setopt='${id}.enabled=1'`).join(" ");
 
+/** An upgrade of these RPMs can restart a running cluster, so no install may pull one in. */
+const clusterRpms = "'pacemaker*' 'corosync*' sbd";
+const updateFirst = "Update this machine's packages while it serves no clients, and try again.";
+
+/** Without --nobest, dnf upgrades the packages that it is given. Naming an installed version makes it choose others that fit, or fail. */
+const dnfInstall = (kept: string): string =>
+  `dnf install --nobest ${withClusterRepository} $(rpm -qa ${kept})`;
+
+const unattendedDnf = `install_missing() {
+  ${dnfInstall(`${clusterRpms} "$@"`)} -y "$@" && return
+  echo "If dnf reports a conflict with an installed version: ${updateFirst}" >&2
+  return 1
+}
+install_missing`;
+
+/** zypper upgrades the packages that it is given. With --capability it doesn't, but may choose a substitute such as BusyBox. */
+const missingRpms = "$(for p; do rpm -q --quiet $p || echo $p; done)";
+const zypperInstall = "install --no-recommends";
+
+/** zypper's locks would outlast an interrupted script, so a dry run looks for upgrades instead. */
+const unattendedZypper = `install_missing() {
+  new=${missingRpms}
+  [ -n "$new" ] || return 0
+  if ! plan=$(zypper --non-interactive --xmlout ${zypperInstall} --dry-run $new); then
+    printf '%s\\n' "$plan" | sed 's/<[^>]*>//g' | grep . >&2
+    return 1
+  fi
+  for name in $(rpm -qa --queryformat '%{NAME} ' ${clusterRpms} "$@"); do
+    printf '%s\\n' "$plan" | grep -F ' edition-old=' | grep -qF " name=\\"$name\\"" || continue
+    echo "Nothing was installed, because zypper would upgrade $name. ${updateFirst}" >&2
+    return 1
+  done
+  zypper --non-interactive --no-refresh ${zypperInstall} $new
+}
+install_missing`;
+
 const redhat: Distribution = {
   family: "redhat",
-  install: `dnf install ${withClusterRepository}`,
-  installUnattended: `dnf install -y ${withClusterRepository}`,
+  install: dnfInstall(clusterRpms),
+  installUnattended: unattendedDnf,
   packages: {
     pair: "pacemaker pacemaker-cli corosync corosync-qdevice resource-agents nftables nss-tools openssl",
     witness: "corosync-qnetd nss-tools openssl",
@@ -127,8 +163,8 @@ const redhat: Distribution = {
 const suse: Distribution = {
   ...redhat,
   family: "suse",
-  install: "zypper install --no-recommends",
-  installUnattended: "zypper --non-interactive install --no-recommends",
+  install: `sh -c 'new=${missingRpms}; [ -z "$new" ] || zypper ${zypperInstall} $new' -`,
+  installUnattended: unattendedZypper,
   packages: {
     ...redhat.packages,
     pair: "pacemaker pacemaker-cli corosync corosync-qdevice resource-agents nftables mozilla-nss-tools openssl",

@@ -28,7 +28,7 @@ it("lets other work run between the starts of many programs", async () => {
 
 it("names the packages of a missing program", async () => {
   await expect(execute("crm_not_there", [])).rejects.toThrow(
-    "apt-get install --no-install-recommends pacemaker",
+    "apt-get install --no-upgrade --no-install-recommends pacemaker",
   );
   expect(new MissingToolError("corosync-qnetd").message).toContain("recommends corosync-qnetd");
 });

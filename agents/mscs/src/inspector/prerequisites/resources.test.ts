@@ -63,7 +63,7 @@ const cases: [MscsResource, Machine, RegExp][] = [
     bare,
     /nfs-kernel-server/,
   ],
-  [share, bare, /needs smbd.*install --no-install-recommends samba"\.$/],
+  [share, bare, /needs smbd.*install --no-upgrade --no-install-recommends samba"\.$/],
   [
     share,
     { ...whole, text: () => Promise.resolve("[global]") },
@@ -89,7 +89,7 @@ it("lists everything that is missing, with a single command line to fix it", asy
   const print = { ...common, name: "print", type: "printSpooler", spoolDirectory: "/x" } as const;
   const policyWithAll = withResource(time, print, share, { ...script, user: "app" });
   await expect(checkResources(policyWithAll, bare)).rejects.toThrow(
-    'Resource time of group sql needs chronyd, which is not installed on this node. Resource print of group sql needs cupsd, which is not installed on this node. Resource it of group sql needs smbd, which is not installed on this node. Resource it of group sql runs as user app, which does not exist on this node. Create the user on both nodes, or correct the fleet file. Run "apt-get install --no-install-recommends chrony cups-daemon samba". The packages start their own units. Unless those already served something else, run "systemctl disable --now chrony cups.service cups.socket cups.path".',
+    'Resource time of group sql needs chronyd, which is not installed on this node. Resource print of group sql needs cupsd, which is not installed on this node. Resource it of group sql needs smbd, which is not installed on this node. Resource it of group sql runs as user app, which does not exist on this node. Create the user on both nodes, or correct the fleet file. Run "apt-get install --no-upgrade --no-install-recommends chrony cups-daemon samba". The packages start their own units. Unless those already served something else, run "systemctl disable --now chrony cups.service cups.socket cups.path".',
   );
 });
 
