@@ -173,7 +173,7 @@ describe("nftables", () => {
     expect(closed(firewall)).toEqual(all);
     expect(firewall?.commandsFor([{ protocol: "udp", first: 2504, last: 2505 }])).toEqual([
       "nft insert rule inet filter input udp dport 2504-2505 accept",
-      "echo 'insert rule inet filter input udp dport 2504-2505 accept' >>/etc/nftables.conf",
+      "printf '%s\\n' '' 'insert rule inet filter input udp dport 2504-2505 accept' >>/etc/nftables.conf",
     ]);
     const elsewhere = read([], { ...configuration, text: "table inet other {\n" });
     expect(elsewhere?.commandsFor([{ protocol: "igmp", first: 0, last: 0 }])).toEqual([

@@ -2,6 +2,7 @@
  * Evaluates a plain nftables ruleset from the output of `nft -j list ruleset` by tracing a packet through the input chains. Matches
  * that cannot be evaluated here (addresses, interfaces, named sets) are resolved in favor of accepting the packet.
  */
+import { appendCommand } from "../fleet/index.ts";
 import type { Firewall } from "./firewall.ts";
 import { portsText, type RequiredPorts } from "./ports.ts";
 
@@ -64,9 +65,9 @@ function nftCommands(
   return [
     ...rules.map((rule) => `nft ${rule}`),
     // Appended lines run after the table definitions. If the table is defined elsewhere, they would make the file fail to load.
-    ...(isThere
-      ? rules.map((rule) => `echo '${rule}' >>${configuration?.path}`)
-      : ["# also add these rules to the file that this machine loads its rules from"]),
+    configuration && isThere
+      ? appendCommand(rules, configuration.path)
+      : "# also add these rules to the file that this machine loads its rules from",
   ];
 }
 

@@ -67,7 +67,7 @@ const cases: [MscsResource, Machine, RegExp][] = [
   [
     share,
     { ...whole, text: () => Promise.resolve("[global]") },
-    /"echo include = \/run\/bulkhead-samba\/shares\.conf >> \/etc\/samba\/smb\.conf/,
+    /"printf '%s\\n' '' 'include = \/run\/bulkhead-samba\/shares\.conf' >>\/etc\/samba\/smb\.conf/,
   ],
   [{ ...common, type: "genericService", unit: "nginx" }, bare, /D-Bus/],
   [

@@ -2,7 +2,7 @@
  * Checks that this node has the programs, systemd units, users and scripts that a policy's resources need.
  * Discovering a missing one at start time would cause a failover or an outage of the whole group.
  */
-import { type Distribution, installCommand, type PackageNames } from "@bulkhead/core/fleet";
+import { appendCommand, type Distribution, installCommand, type PackageNames } from "@bulkhead/core/fleet";
 import {
   type MissingPrerequisite,
   type MscsGroup,
@@ -99,7 +99,7 @@ async function checkSambaInclude(include: string, machine: Machine): Promise<Mis
     ? null
     : {
         text: `is not included in this node's Samba configuration`,
-        fix: `Run "echo include = ${include} >> ${sambaConfiguration} && systemctl enable --now ${machine.distribution.units.samba}". Samba must always be running on both nodes`,
+        fix: `Run "${appendCommand([`include = ${include}`], sambaConfiguration)} && systemctl enable --now ${machine.distribution.units.samba}". Samba must always be running on both nodes`,
       };
 }
 

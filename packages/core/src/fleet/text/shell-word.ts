@@ -2,3 +2,8 @@
 export function shellWord(word: string): string {
   return /^[\w@%+:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }
+
+/** A command that appends lines to an admin's file. It begins with a newline, because the file's last line may lack one. */
+export function appendCommand(lines: readonly string[], file: string): string {
+  return `printf '%s\\n' '' ${lines.map(shellWord).join(" ")} >>${shellWord(file)}`;
+}
