@@ -12,6 +12,7 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { build } from "esbuild";
 import { modulesOnlyDefine, requireBanner } from "../../scripts/lib/bundling.mjs";
+import { joinScript } from "../mscs/src/join-script.ts";
 
 const here = dirname(fileURLToPath(import.meta.url));
 const checkout = resolve(here, "../..");
@@ -93,9 +94,7 @@ function pack(outDir) {
 
 /** Pacemaker runs this agent every second, so an upgrade must replace all its parts at once. */
 function joinReplicatedAgent(directory) {
-  const read = (name) => readFileSync(join(directory, name), "utf8");
-  const joined = (name) => read(name).replace(/^\. "\$\{0%\/\*\}\/(.+)"$/gm, (_, part) => joined(part));
-  writeFileSync(join(directory, "replicated-postgresql"), joined("replicated-postgresql"));
+  writeFileSync(join(directory, "replicated-postgresql"), joinScript(directory, "replicated-postgresql"));
   rmSync(join(directory, "replicated"), { recursive: true });
 }
 

@@ -31,9 +31,7 @@ it("has the current rules", async () => {
 
 it("defines every step and every fact", () => {
   expect(steps.filter((step) => !source.includes(`\n${step}() {`))).toEqual([]);
-  expect(
-    facts.map(factVariable).filter((name) => !new RegExp(`${name}=|flag ${name} `).test(source)),
-  ).toEqual([]);
+  expect(facts.map(factVariable).filter((name) => !new RegExp(`${name}=[^']`).test(source))).toEqual([]);
 });
 
 it.each(Object.keys(rules).filter((name) => !conclusions.includes(name)) as Call[])(

@@ -1,9 +1,11 @@
 # How the replica logs in to the primary.
+# State files: pgpass prepared
 
 replication_user=bulkhead_replication
 slot=bulkhead
 create_slot="SELECT pg_create_physical_replication_slot('$slot', true)
   WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = '$slot')"
+connection=''
 
 # Both nodes derive the same password from Corosync's key, so it is never sent or stored in the CIB.
 password() {
@@ -18,6 +20,7 @@ write_password_file() {
 
 # Sets $connection. If a heartbeat network fails, libpq tries the next one after two seconds.
 name_connection() {
+  local names addresses rest host
   write_password_file
   connection="port=$OCF_RESKEY_port dbname=postgres user=$replication_user passfile=$state/pgpass"
   connection="$connection connect_timeout=3 tcp_user_timeout=2000 keepalives_idle=1 keepalives_interval=1"
@@ -35,26 +38,26 @@ name_connection() {
 
 # Creates the replication user and its entries in pg_hba.conf, again whenever one of their sources changes.
 admit_replica() {
+  local hba
   if recall hba prepared; then
     [ "$hba" -nt "$state/prepared" ] || [ "$corosync_key" -nt "$state/prepared" ] ||
       [ "$corosync_conf" -nt "$state/prepared" ] || return 0
   fi
-  create_user && query 5 "SHOW hba_file" && hba=$said && write_hba ||
-    { need="The replication user cannot be set up on $me: $(words)"; return 1; }
+  capture create_user && query 5 "SHOW hba_file" && hba=$said && write_hba "$hba" ||
+    { set_need "The replication user cannot be set up on $me: $(words)"; return 1; }
   # Before version 16, pg_rewind sees a promotion only after the next checkpoint.
   [ -e "$state/prepared" ] || in_background query 3600 CHECKPOINT
   echo "$hba" >"$state/prepared"
   reload_server
 }
 
-in_background() {
-  "$@" </dev/null >/dev/null 2>&1 &
-}
+forget_admission() { forget prepared; }
 
 # The functions are those that pg_rewind needs. psql hashes the password, so the server never sees it.
 create_user() {
+  local secret
   secret=$(password)
-  said=$(printf '%s\n' "$secret" "$secret" | as_user PGOPTIONS="$session_options -c synchronous_commit=local -c password_encryption=scram-sha-256" \
+  printf '%s\n' "$secret" "$secret" | as_user PGOPTIONS="$session_options -c synchronous_commit=local -c password_encryption=scram-sha-256" \
     timeout 10 setsid -w "$programs/psql" -XqAt -v ON_ERROR_STOP=1 -h "$(place)" -p "$OCF_RESKEY_port" -U "$OCF_RESKEY_user" -d postgres \
     -c "DO \$\$ BEGIN CREATE ROLE $replication_user; EXCEPTION WHEN duplicate_object THEN END \$\$;
       ALTER ROLE $replication_user LOGIN REPLICATION;
@@ -63,12 +66,13 @@ create_user() {
       GRANT CONNECT ON DATABASE postgres TO $replication_user;
       GRANT EXECUTE ON FUNCTION pg_ls_dir(text, boolean, boolean), pg_stat_file(text, boolean), pg_read_binary_file(text),
         pg_read_binary_file(text, bigint, bigint, boolean) TO $replication_user" \
-    -c "\\password $replication_user" -c "$create_slot" 2>&1)
+    -c "\\password $replication_user" -c "$create_slot"
 }
 
-# The first matching entry counts, so Bulkhead's are at the top. The last two keep the admin's broader entries
+# write_hba FILE: the first matching entry counts, so Bulkhead's are at the top. The last two keep the admin's broader entries
 # from applying to this user.
 write_hba() {
+  local mark entries host
   mark='# Managed by Bulkhead'
   entries=$(
     for host in $all_hosts; do
@@ -78,10 +82,10 @@ write_hba() {
     echo "host all $replication_user all reject $mark"
     echo "host replication $replication_user all reject $mark"
   )
-  said=$(as_user sh -ec 'file=$(readlink -f "$1")
+  capture become_user sh -ec 'file=$(readlink -f "$1")
     [ "$(head -n "$(echo "$2" | wc -l)" "$file")" != "$2" ] || exit 0
     cp -p "$file" "$file.new"
     { echo "$2"; sed "/$3\$/d" "$file"; } >"$file.new"
     sync "$file.new"
-    mv "$file.new" "$file"' sh "$hba" "$entries" "$mark" 2>&1)
+    mv "$file.new" "$file"' sh "$1" "$entries" "$mark"
 }

@@ -1,7 +1,9 @@
 # Closes the gap in the WAL archive that a former primary leaves if its archiving was behind.
+# State files: archive.lock since-archive
 
 # A standby would recycle these segments, and the new primary counts them as archived.
 keep_unarchived_wal() {
+  local mark segment archive_mode=''
   for mark in "$data"/pg_wal/archive_status/*.ready; do
     segment=${mark##*/}
     segment=$data/pg_wal/${segment%.ready}
@@ -20,6 +22,7 @@ retry_archiving() {
 }
 
 archive_kept_wal() {
+  local archiver mark segment
   flock -n 8 && cd "$data" || return
   archiver=$(setting archive_command)
   case "$archiver" in '' | '(disabled)') return ;; esac

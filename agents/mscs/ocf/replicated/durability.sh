@@ -1,7 +1,10 @@
 # Finds out whether this node can make a commit durable. It writes no WAL, so an idle database archives none.
+# State files: disk-fault durable handover since-write-test
 
 # A primary that has stalled for this many seconds hands over to a replica that is ready.
 handover_after=12
+# The message about a disk that has stalled or refuses writes.
+disk_fault=''
 
 # Overwrites one block in place, as PostgreSQL does with its WAL. That also works on a full disk.
 write_blocks() {
@@ -15,6 +18,7 @@ write_block() {
 
 # check_durability WAL-POSITION: sets $stalled, and $disk_fault if the disk is to blame. The position is empty if unknown.
 check_durability() {
+  local cause durable
   is_write_pending && cause="does not complete writes" || cause=''
   read_write_result
   case "$write_fault:$1" in
@@ -31,12 +35,29 @@ check_durability() {
     echo "The disk of $data on $me $cause. Check that disk, and look for errors with: journalctl -k" >"$state/disk-fault"
   fi
   recall_disk_fault
+  test_writes_if_due
+}
+
+test_writes_if_due() {
   ! is_due write-test 200 || start_write_test write_blocks
 }
 
+# Without a replica that is ready, nothing would be gained by stopping a server that waits for its disk.
+check_handover() {
+  if [ "$stalled" -ge "$handover_after" ] && [ "$standing:$peer_ready" = shared:yes ]; then
+    : >"$state/handover"
+    set_server hung
+  else
+    forget_handover
+    [ "${disk_fault:+$server}" != hung ] || set_server writable
+  fi
+}
+
+forget_handover() { forget handover; }
+
 # Every step that needs the disk would hang, so the node counts as unusable.
 recall_disk_fault() {
-  ! recall disk_fault disk-fault || [ "$role" = primary ] || unusable=$disk_fault
+  ! recall disk_fault disk-fault || [ "$role" = primary ] || set_unusable "$disk_fault"
 }
 
 explain_stall() {

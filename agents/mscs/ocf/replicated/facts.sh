@@ -1,33 +1,34 @@
 # Observes the node, and reduces that to the facts in packages/core/src/mscs/replication/facts.ts.
 
+fact_role='' fact_standing='' fact_content='' fact_mode='' fact_request='' fact_waited='' fact_history=''
+fact_record='' fact_membership='' fact_lineage=''
+fact_peer='' fact_peer_role='' fact_peer_content='' fact_peer_ready='' fact_peer_node=''
+fact_server='' fact_startable='' fact_clean='' fact_launch='' fact_wal_end=''
+fact_session='' fact_peer_offer='' fact_grant=''
+fact_peer_session='' fact_offer='' fact_awaited='' fact_steering='' fact_stream='' fact_barrier=''
+fact_arbiter='' fact_term='' fact_peer_term='' fact_witness='' fact_quorum=''
+
 observe() {
   locate
   read_members
   read_standing
   read_records
   recall_results
-  recall start_error start-error
+  recall_start_error
   recall_disk_fault
-  has_space || is_full=yes
+  check_space
   observe_server
 }
 
-# flag VARIABLE COMMAND...: sets the variable to yes or no.
-flag() {
-  flagged=$1
-  shift
-  if "$@"; then eval "$flagged=yes"; else eval "$flagged=no"; fi
-}
-
-# derive_facts TABLE: runs before every decision, so it starts no program.
+# derive_facts TABLE BEGAN: runs before every decision, so it starts no program.
 derive_facts() {
-  fact_role=$role fact_standing=$standing fact_content=$content fact_history=${history:-unknown}
-  fact_server=$server fact_clean=$is_clean fact_launch=${launch:-current}
+  fact_role=$role fact_standing=$standing fact_content=$content fact_history=$history
+  fact_server=$server fact_clean=$is_clean fact_launch=$launch
   [ "${OCF_RESKEY_synchronous:-yes}" = yes ] && fact_mode=synchronous || fact_mode=asynchronous
   [ -n "$wal_end" ] && fact_wal_end=known || fact_wal_end=unknown
-  flag fact_startable is_startable
+  is_startable && fact_startable=yes || fact_startable=no
   derive_request
-  derive_wait "$1"
+  derive_wait "$1" "$2"
   derive_term_facts "$1"
   derive_record_facts
   derive_replica_facts
@@ -51,23 +52,30 @@ derive_request() {
 }
 
 derive_wait() {
+  local since="$2" long=500 interval answer_due spare
   read_clock
-  since=$began long=500
   case "$1" in
     primary) long=200 ;;
     standby) long=300; recall since since-standby || since=$now ;;
-    promote) allow_for_peers_check ;;
+    promote)
+      # The peer answers only in its next check. Two thirds of the promotion's time remain for its work.
+      recall interval interval
+      answer_due=$((long + (${interval:-1} - 1) * 100)) spare=$((${OCF_RESKEY_CRM_meta_timeout:-0} / 30))
+      [ "$spare" -le "$long" ] || long=$((answer_due < spare ? answer_due : spare))
+      ;;
   esac
   fact_waited=briefly
   [ $((now - since)) -ge "$long" ] || return 0
   [ $((now - since)) -lt 3000 ] && fact_waited=long || fact_waited=very_long
 }
 
-# Raises $long, because the peer answers only in its next check. Two thirds of the promotion's time remain for its work.
-allow_for_peers_check() {
-  recall interval interval
-  answer_due=$((long + (${interval:-1} - 1) * 100)) spare=$((${OCF_RESKEY_CRM_meta_timeout:-0} / 30))
-  [ "$spare" -le "$long" ] || long=$((answer_due < spare ? answer_due : spare))
+derive_term_facts() {
+  recall_term
+  fact_arbiter=$arbiter fact_term=$term_state fact_quorum=$quorum
+  case "${peer_term:--}" in -) fact_peer_term=none ;; "$term") fact_peer_term=same ;; *) fact_peer_term=other ;; esac
+  # A takeover asks again, whatever the last poll has found.
+  case "$1" in primary | promote) use_answer "$claim_reply" ;; *) recall_answer ;; esac
+  fact_witness=$answer
 }
 
 derive_record_facts() {
@@ -88,7 +96,8 @@ derive_record_facts() {
 }
 
 derive_replica_facts() {
-  flag fact_session test -n "$session"
+  local position offered grant
+  [ -n "$session" ] && fact_session=yes || fact_session=no
   recall position position || position=0
   offered=${peer_offer#*:}
   if [ -z "$session" ] || [ "${peer_offer%:*}" != "$session" ]; then fact_peer_offer=none
@@ -105,7 +114,8 @@ derive_replica_facts() {
 }
 
 derive_primary_facts() {
-  fact_steering=${steering:-unknown} fact_stream=${stream:-behind}
+  local sync
+  fact_steering=$steering fact_stream=$stream
   case "$standing:${peer_session:--}" in
     *:-) fact_peer_session=none ;;
     "shared:$token") fact_peer_session=shared ;;
@@ -121,7 +131,6 @@ derive_primary_facts() {
   fact_awaited=nobody fact_barrier=none
   recall sync sync || return 0
   [ "$peer_standing:$peer_session" = "replica:$sync" ] && [ "$fact_peer_session" != excluded ] && fact_awaited=peer || fact_awaited=gone
-  recall barrier barrier || return 0
-  recall barrier "$barrier"
+  recall_barrier || return 0
   case "$barrier" in '') fact_barrier=pending ;; failed) fact_barrier=failed ;; *) fact_barrier=found ;; esac
 }

@@ -1,11 +1,15 @@
 # Starts and stops the rejoin job.
+# State files: copying job job.lock since-detached since-retry
+
+# The process ID of the running job.
+job=''
 
 rejoin_in_background() {
   ! is_job_running || return 0
   # A replica usually reconnects on its own.
-  [ "$standing" != replica ] || [ "$fact_lineage" = superseded ] || has_lasted detached 500 || return 0
-  if [ -e "$state/since-retry" ]; then has_lasted retry 500 || return 0; fi
-  forget since-retry
+  [ "$standing" != replica ] || [ "$fact_lineage" = superseded ] || has_been_detached 500 || return 0
+  if [ -e "$state/since-retry" ]; then has_retry_waited 500 || return 0; fi
+  forget_retry
   start_job
   is_holder || return 0
   # After a switchover, the job only has to compare two WAL positions.
@@ -39,5 +43,20 @@ stop_job() {
     kill -KILL "-$job" "$job" $(descendants_of "$job") 2>/dev/null
     sleep 0.02
   done
-  forget copying recopy
+  forget copying
+  forget_recopy
+}
+
+note_copying() { : >"$state/copying"; }
+
+has_retry_waited() { has_lasted retry "$1"; }
+forget_retry() { forget since-retry; }
+
+# The time for which a replica has received no WAL.
+has_been_detached() { has_lasted detached "$1"; }
+forget_detachment() { forget since-detached; }
+
+retry_later() {
+  has_lasted retry 0
+  exit
 }

@@ -1,9 +1,14 @@
 # Finds the data, the programs and the peer.
+# State files: claim members
 
 corosync_conf=/etc/corosync/corosync.conf
 corosync_key=/etc/corosync/authkey
 # With less than two WAL segments of free space, a server cannot be relied on to start or be promoted.
 min_free_mb=32
+# What the admin must fix before the server can run here.
+unusable=''
+free_mb=0 is_full=''
+pair='' peer='' peer_hosts='' all_hosts='' target=''
 
 data_directory_in() {
   sed -n "s/^[[:space:]]*data_directory[[:space:]=]*'\([^']*\)'.*/\1/p" "$1" 2>/dev/null | tail -n 1
@@ -11,28 +16,34 @@ data_directory_in() {
 
 # Finds Debian's cluster: the one in data_directory, the one that the pair already uses, or the only one.
 find_cluster() {
+  local clusters file candidate
   clusters=0
   for file in /etc/postgresql/*/*/postgresql.conf; do
     [ -f "$file" ] || continue
     candidate=$(data_directory_in "$file")
     [ -z "$data" ] || [ "$(readlink -m "$candidate")" = "$(readlink -m "$data")" ] || continue
-    config=$file clusters=$((clusters + 1))
-    [ ! -e "$candidate/bulkhead.state" ] || return 0
+    use_server "$data" "$file" "$programs"
+    clusters=$((clusters + 1))
+    [ ! -e "$candidate/$standing_name" ] || return 0
   done
   [ "$clusters" -le 1 ]
 }
 
+# find_programs MAJOR: the version is empty if there is no data yet.
 find_programs() {
-  wanted=$data_major
+  local wanted directory
+  wanted=$1
   [ -n "$wanted" ] || case "$config" in /etc/postgresql/*) wanted=${config#/etc/postgresql/}; wanted=${wanted%%/*} ;; esac
   [ -n "$wanted" ] || case "$data" in /var/lib/pgsql/[0-9]*/data) wanted=${data%/data}; wanted=${wanted##*/} ;; esac
-  for programs in /usr/lib/postgresql/${wanted:-*}/bin /usr/pgsql-${wanted:-*}/bin /usr/bin; do
-    [ ! -x "$programs/pg_ctl" ] || return 0
+  for directory in /usr/lib/postgresql/${wanted:-*}/bin /usr/pgsql-${wanted:-*}/bin /usr/bin; do
+    [ ! -x "$directory/pg_ctl" ] || break
   done
+  use_server "$data" "$config" "$directory"
 }
 
 # The first resource that starts in a directory keeps it until it stops.
 claim_directory() {
+  local claim claimed
   for claim in "${state%/*}"/bulkhead-*.d/claim "${state%/*}"/bulkhead-*.d/layout; do
     [ "${claim%/*}" != "$state" ] && [ -s "$claim" ] || continue
     read -r claimed <"$claim"
@@ -41,36 +52,45 @@ claim_directory() {
   [ "$role" = stopped ] || echo "$data" >"$state/claim"
 }
 
+release_directory() { forget claim; }
+
+use_data() { use_server "$1" "$config" "$programs"; }
+set_unusable() { unusable=$1; }
+
+# no_data REASON: keeps every step away from a directory that may not be ours.
+no_data() {
+  unusable=$1
+  use_data /nonexistent
+}
+
 # Sets $data, $config, $programs and $major, or $unusable to what the admin must fix. They don't change while
 # the server runs.
 locate() {
+  local data_major=''
   unusable=
-  if [ -s "$state/layout" ]; then
-    { read -r data; read -r config; read -r programs; read -r major; } <"$state/layout"
-    return
-  fi
-  data=$OCF_RESKEY_data_directory config=$OCF_RESKEY_config_file programs=$OCF_RESKEY_program_directory major=
+  [ ! -s "$state/layout" ] || { recall_layout; return; }
+  use_server "$OCF_RESKEY_data_directory" "$OCF_RESKEY_config_file" "$OCF_RESKEY_program_directory"
+  set_major ''
   if [ -z "$config" ] && ! find_cluster; then
-    data=/nonexistent unusable="$me has several PostgreSQL clusters in /etc/postgresql. Set dataDir in the fleet file."
+    no_data "$me has several PostgreSQL clusters in /etc/postgresql. Set dataDir in the fleet file."
     return
   fi
-  [ -n "$data" ] || data=$(data_directory_in "$config")
-  [ -n "$data" ] || [ ! -d /var/lib/pgsql/data ] || data=/var/lib/pgsql/data
+  [ -n "$data" ] || use_data "$(data_directory_in "$config")"
+  [ -n "$data" ] || [ ! -d /var/lib/pgsql/data ] || use_data /var/lib/pgsql/data
   set -- /var/lib/pgsql/[0-9]*/data
-  [ -n "$data" ] || [ $# != 1 ] || [ ! -d "$1" ] || data=$1
+  [ -n "$data" ] || [ $# != 1 ] || [ ! -d "$1" ] || use_data "$1"
   if [ -z "$data" ]; then
-    data=/nonexistent unusable="No PostgreSQL cluster was found on $me. Install PostgreSQL there, or set dataDir in the fleet file."
+    no_data "No PostgreSQL cluster was found on $me. Install PostgreSQL there, or set dataDir in the fleet file."
     return
   fi
-  data=$(readlink -m "$data") data_major=
+  use_data "$(readlink -m "$data")"
   if ! claim_directory; then
-    unusable="The data directory $data on $me is used by another resource. Set dataDir and port in the fleet file."
-    data=/nonexistent
+    no_data "The data directory $data on $me is used by another resource. Set dataDir and port in the fleet file."
     return
   fi
   [ ! -r "$data/PG_VERSION" ] || read -r data_major <"$data/PG_VERSION"
-  [ -n "$programs" ] || find_programs
-  major=$("$programs/postgres" -V 2>/dev/null | sed -n 's/^[^0-9]*\([0-9][0-9]*\).*/\1/p')
+  [ -n "$programs" ] || find_programs "$data_major"
+  set_major "$("$programs/postgres" -V 2>/dev/null | sed -n 's/^[^0-9]*\([0-9][0-9]*\).*/\1/p')"
   if [ -z "$major" ]; then
     unusable="PostgreSQL${data_major:+ $data_major} is not installed on $me. Install it, or set binDir in the fleet file."
   elif [ "${data_major:-$major}" != "$major" ]; then
@@ -107,8 +127,9 @@ read_members() {
   target="$pair:${OCF_RESKEY_CRM_meta_bulkhead_group:-${instance%%.*}}/${instance#*.}"
 }
 
-# Sets $free_mb for the data and the WAL, and fails if there is too little.
-has_space() {
+# Sets $free_mb for the data and the WAL, and $is_full if that is too little.
+check_space() {
+  local space
   [ -d "$data/pg_wal" ] && set -- "$data" "$data/pg_wal/" || set -- "${data%/*}/"
   # shellcheck disable=SC2046
   set -- $(stat -f -c '%a:%S' "$@" 2>/dev/null)
@@ -117,7 +138,7 @@ has_space() {
     space=$((${space%:*} * ${space#*:} / 1048576))
     [ "${free_mb:-$space}" -lt "$space" ] || free_mb=$space
   done
-  [ "${free_mb:=0}" -ge "$min_free_mb" ]
+  [ "${free_mb:=0}" -ge "$min_free_mb" ] || is_full=yes
 }
 
 full_disk() {

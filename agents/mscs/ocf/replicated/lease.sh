@@ -1,10 +1,14 @@
 # Silences the addresses of a primary that may have been replaced (docs/internals/decisions/0024). A process of its own
 # renews the lease, because Pacemaker runs no checks in maintenance mode.
+# State files: lease-error lease-pipe-in lease-pipe-out lease-pipe-silent lease-timed lease.lock leased renewer
 
-leased=$OCF_RESKEY_CRM_meta_bulkhead_leased
+leased=${OCF_RESKEY_CRM_meta_bulkhead_leased:-}
 lease_table=mscs_lease_$instance
+# What the renewer keeps from one round to the next.
+renewal='' renewals=0 nft_shell='' nft_line='' wal_sender=''
 
 keep_lease() {
+  local running_for
   [ -n "$leased" ] || return 0
   recall running_for leased
   [ "$running_for" = "$leased" ] || end_lease
@@ -18,6 +22,7 @@ keep_lease() {
 }
 
 end_lease() {
+  local renewer
   [ -e "$state/leased" ] || return 0
   until flock -n "$state/lease.lock" true; do
     recall renewer renewer && kill -KILL "-$renewer" "$renewer" 2>/dev/null
@@ -36,10 +41,9 @@ lease() {
   renice -n -15 -p $$
   locate
   time_lease
-  rm -f "$state"/lease-pipe-*
+  forget lease-pipe-in lease-pipe-out lease-pipe-silent
   mkfifo -m 600 "$state/lease-pipe-in" "$state/lease-pipe-out" "$state/lease-pipe-silent"
-  renewals=0
-  while recall role role && [ "$role" != stopped ] && has_leased_address; do
+  while recall_role && [ "$role" != stopped ] && has_leased_address; do
     [ "$state/lease-timed" -nt "$corosync_conf" ] || time_lease
     [ "$role" != primary ] || ! is_unreplaced || renew_lease
     read_for_a_second <>"$state/lease-pipe-silent" || [ $? -gt 128 ] || sleep 1
@@ -57,13 +61,14 @@ time_lease() {
   renewal="$renewal; add element arp $lease_table live { request timeout ${lease_ms}ms, reply timeout ${lease_ms}ms }"
 }
 
-# Sets $line. Its exit code is above 128 if none has arrived.
+# Sets $nft_line. Its exit code is above 128 if none has arrived.
 read_for_a_second() {
   # shellcheck disable=SC3045
-  read -r -t 1 line
+  read -r -t 1 nft_line
 }
 
 has_leased_address() {
+  local address
   for address in $leased; do [ ! -e "${state%/*}/bulkhead-address-$address" ] || return 0; done
   return 1
 }
@@ -80,20 +85,21 @@ is_unreplaced() {
 
 # It searches all processes only if the last sender is gone.
 has_streaming_replica() {
+  local title=''
   is_our_server || return 1
-  title=''
   # shellcheck disable=SC3045
-  [ ! "${sender:-none}/cwd" -ef "$data" ] || read -r -d '' title <"$sender/cmdline"
+  [ ! "${wal_sender:-none}/cwd" -ef "$data" ] || read -r -d '' title <"$wal_sender/cmdline"
   case "$title" in *": walsender $replication_user "*" streaming"*) return 0 ;; esac
-  sender=$(titles ": walsender $replication_user .* streaming") && sender=${sender%%/cmdline*}
+  wal_sender=$(titles ": walsender $replication_user .* streaming") && wal_sender=${wal_sender%%/cmdline*}
 }
 
 # Creating the tables takes longer, so that happens only if they are missing, for example after a firewall's reload.
 renew_lease() {
-  if renew_in_nft_shell || nft "$renewal" 2>/dev/null || said=$({ lease_rules; echo "$renewal"; } | nft -f - 2>&1); then
+  local output_of_nft
+  if renew_in_nft_shell || nft "$renewal" 2>/dev/null || output_of_nft=$({ lease_rules; echo "$renewal"; } | nft -f - 2>&1); then
     forget lease-error
   else
-    echo "$said" | sed 's/.*Error: //; q' >"$state/lease-error"
+    echo "$output_of_nft" | sed 's/.*Error: //; q' >"$state/lease-error"
   fi
 }
 
@@ -105,7 +111,7 @@ renew_in_nft_shell() {
   # The second command marks the end of the output. With readline, nft also echoes its input.
   printf '%s\n' "$renewal" 'describe meta mark' >&3
   while read_for_a_second <&4; do
-    case "$line" in 'meta expression'*) return 0 ;; 'nft> '*) ;; *) break ;; esac
+    case "$nft_line" in 'meta expression'*) return 0 ;; 'nft> '*) ;; *) break ;; esac
   done
   end_nft_shell
   return 1
@@ -127,6 +133,7 @@ end_nft_shell() {
 
 # The node itself still reaches its addresses. Neighbor advertisements are sent from the address, so they end too.
 lease_rules() {
+  local address version
   cat <<END
 table inet $lease_table; delete table inet $lease_table; table arp $lease_table; delete table arp $lease_table
 table inet $lease_table {

@@ -1,7 +1,12 @@
 # What the agent remembers between calls. All of it is lost in a reboot, which the protocol relies on.
 
-# has_lasted NAME HUNDREDTHS: starts the timer NAME if necessary, and succeeds once it has run that long.
+state="$HA_RSCTMP/bulkhead-$instance.d"
+# A timer is running that only a full check can end.
+is_timing=''
+
+# has_lasted NAME HUNDREDTHS: starts the timer NAME, which is the file since-NAME, if necessary, and succeeds once it has run that long.
 has_lasted() {
+  local since
   read_clock
   recall since "since-$1" || { since=$now; echo "$now" >"$state/since-$1"; }
   [ $((now - since)) -ge "$2" ]
@@ -14,6 +19,7 @@ recall() {
 }
 
 forget() {
+  local forgotten
   for forgotten; do
     shift
     [ ! -e "$state/$forgotten" ] || set -- "$@" "$state/$forgotten"
@@ -24,6 +30,7 @@ forget() {
 # lasts NAME HUNDREDTHS VALUE: succeeds once every check has had this value for that long. An empty one never lasts,
 # and any other sets $is_timing.
 lasts() {
+  local previous
   recall previous "value-$1"
   [ "$previous" = "$3" ] || { forget "since-$1"; printf '%s\n' "$3" >"$state/value-$1"; }
   [ -n "$3" ] && is_timing=yes && has_lasted "$1" "$2"
@@ -37,6 +44,7 @@ is_due() {
 }
 
 new_token() {
+  local uuid
   read -r uuid </proc/sys/kernel/random/uuid
   echo "${uuid%%-*}${uuid##*-}"
 }

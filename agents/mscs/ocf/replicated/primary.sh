@@ -1,4 +1,6 @@
 # The check of the primary, and the steps that make its commits wait for the replica.
+# State files: barrier since-libraries since-outage since-overfull since-request since-stalled since-waiter slot-limit sync
+# State files: value-outage value-stalled value-waiter
 
 # Commits begin to wait for a replica that is at most this far behind.
 max_catch_up=16777216
@@ -7,7 +9,14 @@ max_stall=180
 # A smaller lag is reported as 0.
 min_lag=4194304 min_lag_seconds=2
 
+# The results of $primary_query.
+primary_query='' in_recovery='' flushed='' has_our_setting='' commit_level='' sender='' replica_at='' retained='' is_wal_awaited=''
+# What follows from them, and from the titles of the server's processes.
+steering=unknown stream=behind is_waiting=''
+barrier='' rounded=0
+
 check_primary() {
+  local lease_error
   if [ "$server" = writable ]; then
     ! is_due request 250 || take_request
     inspect_primary
@@ -16,11 +25,11 @@ check_primary() {
   fi
   if [ "$server" = writable ]; then
     [ -n "$disk_fault" ] || check_settings
-    ready=no
-    [ -n "$silence" ] || ! admit_replica || ready=yes
+    set_ready no
+    [ -n "$silence" ] || ! admit_replica || set_ready yes
   fi
   carry_out_rules primary
-  case "$decision" in
+  case "$outcome" in
     refused)
       show master ""
       if [ "$fact_term" = none ]; then
@@ -32,7 +41,7 @@ check_primary() {
       ;;
     failed)
       # If only a step has failed, clients are still served.
-      risk=${failure:+"$failure on $me. Check its disk."}
+      set_risk "${failure:+$failure on $me. Check its disk.}"
       if [ -z "$risk" ]; then
         explain_failure
         [ -z "$is_full" ] && [ ! -e "$state/handover" ] || show master ""
@@ -41,15 +50,16 @@ check_primary() {
       ;;
   esac
   # The state that this node's copy has at the moment of a demotion.
-  replication=catching-up eligible=yes
+  set_replication catching-up
+  set_eligible yes
   if [ -n "$is_full" ]; then
-    need=$(full_disk)
-    [ "$standing:$peer_ready" != shared:yes ] || eligible=
+    set_need "$(full_disk)"
+    [ "$standing:$peer_ready" != shared:yes ] || set_eligible ''
   fi
   [ "$fact_term" = none ] || keep_lease
   poll_witness
   ! recall lease_error lease-error ||
-    risk="$me cannot silence its addresses if it is cut off: $lease_error. Check that nftables works there."
+    set_risk "$me cannot silence its addresses if it is cut off: $lease_error. Check that nftables works there."
   limit_slot
   write_settings
   [ "$has_our_setting" != f ] || { remove_overrides; disable_broken_override; reload_server; }
@@ -60,7 +70,7 @@ check_primary() {
   ! is_primary_settled || rest_if_settled "SELECT NOT in_recovery AND has_our_setting AND level = '$commit_level' AND sender = 'streaming'
       AND replica_at >= flushed AND behind < $min_lag AND behind_seconds < $min_lag_seconds AND NOT is_wal_awaited AND has_privileges
       AND NOT EXISTS (SELECT FROM pg_stat_get_activity(NULL) WHERE wait_event = 'SyncRep')
-    FROM ($status_query) AS status
+    FROM ($primary_query) AS status
       (in_recovery, flushed, has_our_setting, level, sender, replica_at, behind, behind_seconds, retained, is_wal_awaited, has_privileges)"
   return "$promoted"
 }
@@ -73,23 +83,13 @@ is_primary_settled() {
   esac
 }
 
-# Without a replica that is ready, nothing would be gained by stopping a server that waits for its disk.
-check_handover() {
-  if [ "$stalled" -ge "$handover_after" ] && [ "$standing:$peer_ready" = shared:yes ]; then
-    : >"$state/handover"
-    server=hung
-  else
-    forget handover
-    [ "${disk_fault:+$server}" != hung ] || server=writable
-  fi
-}
-
 # Sets $steering and $stream. Waiting commits show in the process titles, even if the server refuses the check.
 inspect_primary() {
-  steering=unknown stream=behind stuck_at=''
+  local stuck_at='' waiting waiter
+  steering=unknown stream=behind
   if read_primary_status; then
-    forget since-silent
-    [ "$in_recovery" = f ] || server='readonly'
+    note_answer
+    [ "$in_recovery" = f ] || set_server readonly
     case "$has_our_setting:$commit_level" in t:on | t:remote_apply) steering=confirmed ;; *) steering=ignored ;; esac
     [ "$sender" != streaming ] || [ $((flushed - replica_at)) -gt "$max_catch_up" ] || stream=current
     [ "$replica_at" -ge "$flushed" ] || stuck_at=$replica_at
@@ -108,9 +108,10 @@ inspect_primary() {
 
 # WAL positions are byte counts. $replica_at is the one that commits wait for.
 read_primary_status() {
+  local behind behind_seconds has_privileges
   flushed='' is_wal_awaited=''
   name_awaited
-  status_query="SELECT pg_is_in_recovery(), own - '0/0', current_setting('synchronous_standby_names') = '$awaited_name', level,
+  primary_query="SELECT pg_is_in_recovery(), own - '0/0', current_setting('synchronous_standby_names') = '$awaited_name', level,
       coalesce(state, '-'), coalesce(CASE level WHEN 'remote_apply' THEN replay_lsn ELSE flush_lsn END - '0/0', 0),
       coalesce(own - replay_lsn, own - restart_lsn, 0), coalesce(extract(epoch FROM replay_lag)::int, 0),
       coalesce(own - restart_lsn, 0), $wal_waiters,
@@ -120,22 +121,23 @@ read_primary_status() {
     LEFT JOIN pg_stat_replication ON application_name = 'bulkhead_$peer_session' AND usename = '$replication_user'
     LEFT JOIN pg_replication_slots ON slot_name = '$slot'
     ORDER BY backend_start DESC LIMIT 1"
-  query 2 "$status_query" || return
+  query 2 "$primary_query" || return
   read -r in_recovery flushed has_our_setting commit_level sender replica_at behind behind_seconds retained is_wal_awaited has_privileges <<END
 $said
 END
   # They are lost if the database postgres is created again, for example from a dump.
-  [ "$has_privileges" = t ] || forget prepared
+  [ "$has_privileges" = t ] || forget_admission
   # With remote_apply, commits would wait again and again for a replica whose replay is held up.
   [ "$commit_level:$peer_replay" != remote_apply:held ] || sender=held
   round_down "$behind" "$min_lag"
-  replica_lag=$rounded
+  behind=$rounded
   round_down "$behind_seconds" "$min_lag_seconds"
-  replica_lag_seconds=$rounded
+  set_replica_lag "$behind" "$rounded"
 }
 
 # round_down NUMBER SMALLEST: sets $rounded to a power of two or 0, so that it rarely changes.
 round_down() {
+  local power
   rounded=0 power=$2
   while [ "$power" -le "$1" ]; do rounded=$power power=$((power * 2)); done
 }
@@ -156,42 +158,54 @@ release_commits() {
 }
 
 find_barrier() {
+  local sync file
   read_clock
-  echo "barrier-$now" >"$state/barrier"
-  in_background write_barrier "$state/barrier-$now"
-  for _ in 1 2 3 4 5 6 7 8 9 10; do [ -s "$state/barrier-$now" ] || sleep 0.05; done
+  file=barrier-$now
+  echo "$file" >"$state/barrier"
+  recall sync sync
+  in_background write_barrier "$state/$file" "$sync"
+  for _ in 1 2 3 4 5 6 7 8 9 10; do [ -s "$state/$file" ] || sleep 0.05; done
 }
 
-# Writes the WAL position after which every commit waits for the replica. It is the checkpointer that puts the
-# setting into force, and the first checkpoint may have begun just before it was signaled.
+# Sets $barrier to the position, to `failed`, or to nothing while the search runs. Fails if none has begun.
+recall_barrier() {
+  recall barrier barrier || return
+  recall barrier "$barrier" || :
+}
+
+# write_barrier FILE SESSION: writes the WAL position after which every commit waits for the replica. It is the checkpointer
+# that puts the setting into force, and the first checkpoint may have begun just before it was signaled.
 write_barrier() {
-  query 3600 "SELECT 1 / (current_setting('synchronous_standby_names') = 'bulkhead_$sync')::int" CHECKPOINT CHECKPOINT \
+  query 3600 "SELECT 1 / (current_setting('synchronous_standby_names') = 'bulkhead_$2')::int" CHECKPOINT CHECKPOINT \
     "SELECT pg_current_wal_flush_lsn() - '0/0'" && echo "${said##*[!0-9]}" >"$1" || echo failed >"$1"
 }
 
 # Sets $outage if commits wait, or would wait if there were any.
 explain_commits() {
+  local waits=''
   case "$fact_mode:$commit_level" in synchronous:off | synchronous:local | synchronous:remote_write)
-    need="Commits don't wait for $peer, because synchronous_commit is $commit_level on $me. Set it to on or remote_apply." ;;
+    set_need "Commits don't wait for $peer, because synchronous_commit is $commit_level on $me. Set it to on or remote_apply." ;;
   esac
   if [ -n "$is_mute" ]; then
-    outage="PostgreSQL on $me does not respond. Check the node's load and its disk."
+    waits="PostgreSQL on $me does not respond. Check the node's load and its disk."
   elif [ "$fact_offer:$fact_term" = revoked:agreed ]; then
-    outage="Commits are waiting, because $peer does not respond and the witness has not let $me continue alone. Check that $me reaches the witness on TCP port $term_port."
+    waits="Commits are waiting, because $peer does not respond and the witness has not let $me continue alone. Check that $me reaches the witness on TCP port $term_port."
   elif [ "$fact_offer" = revoked ]; then
-    outage="Commits are waiting, because $peer does not respond and has not been fenced. If it is powered off, run: bulkhead mscs confirm-off $pair:$peer"
-    advice=confirmOff advised=$outage
+    waits="Commits are waiting, because $peer does not respond and has not been fenced. If it is powered off, run: bulkhead mscs confirm-off $pair:$peer"
+    advise confirmOff "$waits"
   elif [ "$OCF_RESKEY_strict:$fact_awaited" = yes:nobody ]; then
-    outage="Commits are waiting, because strict mode needs the replica on $peer. Bring it back, or remove strict from the fleet file."
+    waits="Commits are waiting, because strict mode needs the replica on $peer. Bring it back, or remove strict from the fleet file."
   elif [ -n "$is_waiting" ]; then
-    outage="Commits on $me are waiting for a replica. ${start_error:-Check the logs of PostgreSQL on both nodes.}"
+    waits="Commits on $me are waiting for a replica. ${start_error:-Check the logs of PostgreSQL on both nodes.}"
   fi
-  lasts outage 400 "${outage:+yes}" || outage=''
-  [ "$stalled" -lt "$stall_limit" ] || outage=$(explain_stall)
+  lasts outage 400 "${waits:+yes}" || waits=''
+  [ "$stalled" -lt "$stall_limit" ] || waits=$(explain_stall)
+  set_outage "$waits"
 }
 
 # Slots may keep half of the space that would be free without them. PostgreSQL enforces that at checkpoints.
 limit_slot() {
+  local allowed slot_limit
   [ -n "$flushed" ] || return 0
   round_down $(((free_mb + retained / 1048576) / 2)) 64
   allowed=$((rounded > 0 ? rounded : 64))
@@ -201,3 +215,5 @@ limit_slot() {
   forget since-overfull
   in_background query 3600 CHECKPOINT
 }
+
+forget_primary_state() { forget sync value-outage value-waiter value-stalled; }

@@ -1,12 +1,22 @@
 # The records that the nodes exchange, and the sessions, offers and grants in them (docs/internals/decisions/0021).
+# State files: grant offer position restarted session
 
 record_attribute="bulkhead-record-$instance"
 # Fields are only ever appended. A record without a version has version 1.
 protocol_version=3
 
+# This node's record, as Pacemaker has it and as it should be, and the parts of it that are kept here.
+published='' record=''
+session='' offer='' ready='' replay='' replica_lag='' replica_lag_seconds=''
+# The parts of the peer's record, and what Pacemaker says about its node.
+peer_standing='' peer_token='' peer_session='' peer_offer='' peer_role='' peer_ready='' peer_content='' peer_major=''
+peer_lag='' peer_lag_seconds='' peer_replay='' peer_term='' peer_node=lost
+
+# record_of NODE RECORDS: sets $record.
 record_of() {
+  local prefix quote
   prefix="host=\"$1\" value=\"" quote='"' record=
-  case "$records" in *"$prefix"*) record=${records#*"$prefix"} ;; esac
+  case "$2" in *"$prefix"*) record=${2#*"$prefix"} ;; esac
   record=${record%%"$quote"*}
   case "$record" in *" "*) ;; *) record= ;; esac
 }
@@ -14,17 +24,18 @@ record_of() {
 # Each node publishes one record as a private attribute, which Pacemaker removes when the node leaves. Sets
 # $peer_standing to `absent` if there is none, and to `unknown` if Pacemaker cannot be asked.
 read_records() {
+  local records missing
   # With the first variable set, Pacemaker 2.1 ignores --all.
   records=$(unset OCF_RESKEY_CRM_meta_on_node OCF_RESKEY_CRM_meta_physical_host; exec timeout 5 attrd_updater --query --all --name "$record_attribute" 2>/dev/null)
   # 78 or 105, depending on Pacemaker's version: no node has the attribute.
   case $? in 0 | 78 | 105) missing=absent ;; *) missing=unknown ;; esac
-  record_of "$peer"
+  record_of "$peer" "$records"
   read -r peer_standing peer_token peer_session peer_offer peer_role peer_ready peer_content peer_major peer_lag peer_lag_seconds _ peer_replay peer_term _ <<END
 ${record:-$missing}
 END
-  record_of "$me"
+  record_of "$me" "$records"
   published=$record
-  [ -n "$published" ] || [ "$missing" = unknown ] || rm -f "$state"/shown-*
+  [ -n "$published" ] || [ "$missing" = unknown ] || forget_shown
   peer_node=lost
   recall_term
   case "$peer_standing:$term_state:$role:$standing:$arbiter" in
@@ -37,6 +48,7 @@ END
 
 # Sets $peer_node to `online`, to `off` if the node is fenced or has shut down, or else to `lost`.
 read_peer_node() {
+  local status node
   status=$(timeout 5 crm_mon --output-as=xml --exclude=all --include=dc,options,nodes 2>/dev/null)
   node=$(echo "$status" | grep -F "<node name=\"$peer\" ")
   peer_node=lost
@@ -55,7 +67,12 @@ $published
 END
 }
 
+set_ready() { ready=$1; }
+set_replay() { replay=$1; }
+set_replica_lag() { replica_lag=$1 replica_lag_seconds=$2; }
+
 compose_record() {
+  local stated
   recall offer offer
   [ "$standing:${offer%:*}" = "shared:$token" ] || offer=
   # The winner of a term revokes its offer until the replica has a new session.
@@ -78,19 +95,30 @@ publish() {
 note_interruption() { : >"$state/restarted"; }
 note_continuity() { forget restarted; }
 
+recall_session() { recall session session; }
+
 begin_session() {
-  forget grant position term
+  forget grant position
+  forget_term
   session=$(new_token)
   echo "$session" >"$state/session"
 }
 
 end_session() {
-  forget grant position session term
+  forget grant position session
+  forget_term
   session=
 }
 
+# note_position POSITION: after a restart, the server reports less than it has on disk.
+note_position() {
+  local position
+  recall position position
+  [ -z "$session" ] || [ "$1" -le "${position:-0}" ] || echo "$1" >"$state/position"
+}
+
 take_grant() {
-  : >"$state/no-archive"
+  ignore_archive
   echo "${peer_offer#*:}" >"$state/grant"
 }
 
@@ -98,6 +126,8 @@ offer_barrier() { echo "$token:$barrier" >"$state/offer"; }
 offer_wal_end() { echo "$token:$wal_end" >"$state/offer"; }
 
 revoke_offer() {
-  forget since-revoked
+  restart_quorum_wait
   echo "$token:revoked" >"$state/offer"
 }
+
+forget_offer() { forget offer; }

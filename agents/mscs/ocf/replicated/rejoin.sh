@@ -1,5 +1,13 @@
 # The background job that makes a node a replica of the running primary: it follows
 # the new timeline, is rewound, or is copied. The next check starts the server.
+# State files: advice need since-rewind
+
+primary_connection=''
+# Why the primary refused an ordinary connection.
+refusal=''
+# What the primary has said about itself, and what follows for this node.
+system='' timeline='' checkpoint_timeline='' slot_status='' oldest_segment=''
+history=unknown is_detached=''
 
 # give_up MESSAGE [ADVICE]: ends the job. It is started again after a few seconds, so the message stays until its cause is gone.
 give_up() {
@@ -8,28 +16,28 @@ give_up() {
   retry_later
 }
 
+# Reports the message of the last job. If there is none, it removes the one that this check has found.
 recall_need() {
-  recall need need && recall advice advice && advised=$need
+  local message code
+  recall message need && recall code advice && advise "$code" "$message"
+  set_need "$message"
 }
 
-retry_later() {
-  has_lasted retry 0
-  exit
-}
+forget_need() { forget need; }
 
 # Clients can have every connection, for good if their commits wait for this node. WAL senders have their own, and run
 # simple queries too. Sets $refusal to the reason if it needed one.
 ask_primary() {
   refusal=''
-  ask_through "$connection" "$1" && return
+  ask_through "$primary_connection" "$1" && return
   # 2: no connection
   [ $? = 2 ] || return 1
   refusal=$(words)
-  ask_through "$connection replication=database" "$1"
+  ask_through "$primary_connection replication=database" "$1"
 }
 
 ask_through() {
-  said=$(as_user PGOPTIONS="$client_options" timeout --foreground 60 "$programs/psql" -XqAtw -F ' ' -v ON_ERROR_STOP=1 -d "$1" -c "$2" 2>&1)
+  capture become_user PGOPTIONS="$client_options" timeout --foreground 60 "$programs/psql" -XqAtw -F ' ' -v ON_ERROR_STOP=1 -d "$1" -c "$2"
 }
 
 rejoin() {
@@ -39,7 +47,7 @@ rejoin() {
     give_up "$me cannot be a replica, because it has PostgreSQL $major and $peer has $peer_major. Install version $peer_major on $me. If it then has several, set dataDir in the fleet file."
   name_connection
   # A login takes seconds on a busy primary, or with log_hostname and a dead name server. A lost network still ends it early.
-  connection="$connection connect_timeout=20"
+  primary_connection="$connection connect_timeout=20"
   ask_primary "SELECT system_identifier, ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int, timeline_id,
       coalesce((SELECT wal_status FROM pg_replication_slots WHERE slot_name = '$slot'), 'missing'),
       (SELECT min(substr(file, 9) COLLATE \"C\") FROM pg_ls_dir('pg_wal', true, false) AS file WHERE file ~ '^[0-9A-F]{24}\$')
@@ -51,13 +59,13 @@ END
   ! is_holder || keep_unarchived_wal
   compare_history
   carry_out_rules rejoin
-  case "$decision" in
+  case "$outcome" in
     refused) give_up "$me cannot be a replica, because $data already contains other data. Nothing was changed. To keep that data in another directory and copy the primary, run: bulkhead mscs recopy $target" recopy ;;
     failed) give_up "$failure" ;;
   esac
   drop_moved_slots
   [ -n "$is_detached" ] || { forget need; exit; }
-  has_lasted detached 2000 || retry_later
+  has_been_detached 2000 || retry_later
   give_up "$me receives no WAL from $peer: $(last_error). If that cannot be fixed, copy it again with: bulkhead mscs recopy $target" recopy
 }
 
@@ -106,6 +114,7 @@ compare_timelines() {
 
 # A replica that does not reconnect is copied again only if the WAL that it needs is gone.
 find_missing_wal() {
+  local needed
   [ "$slot_status" != missing ] || ask_primary "$create_slot"
   [ "$slot_status" != lost ] || history=broken
   is_our_server || return
@@ -123,7 +132,8 @@ check_primary_files() {
 
 # pg_rewind has no timeout. It is killed if it has not run at all for three times the timeout of a check.
 run_rewind() {
-  as_user "$programs/pg_rewind" --no-ensure-shutdown -D "$data" --source-server="$connection" &
+  local rewinder last_activity processes process activity
+  as_user "$programs/pg_rewind" --no-ensure-shutdown -D "$data" --source-server="$primary_connection" &
   rewinder=$! last_activity=''
   while [ -e "/proc/$rewinder/cwd" ]; do
     sleep 0.1
@@ -143,7 +153,7 @@ rewind() {
   # pg_rewind fails at a read-only file, such as a TLS key.
   as_user find "$data" -maxdepth 1 -type f ! -perm -u+w -exec chmod u+w {} +
   mkdir "$data.rewinding" && sync "${data%/*}/" || retry_later
-  if ! said=$(run_rewind 2>&1); then
+  if ! capture run_rewind; then
     log_event "pg_rewind failed: $(words)"
     exit
   fi
@@ -154,80 +164,4 @@ rewind() {
 # Version 0.3.0 left recovery.signal on a restored primary, which would make this copy look like a backup.
 make_standby() {
   rm -f "$data/recovery.signal" && create_file standby.signal
-}
-
-mark_copy() {
-  data=$1 standing_file=$1/bulkhead.state
-  make_standby && write_standing replica "$2"
-}
-
-# reserve_room DIRECTORY MB: adds to what the copy needs on the disk of that directory.
-reserve_room() {
-  disk=needed_on_$(stat -L -c %d "$1/")
-  # shellcheck disable=SC2004
-  needed=$(($disk += $2))
-  needed=$((needed + 2 * min_free_mb)) free_mb=$(($(stat -f -c '%a * %S / 1048576' "$1/")))
-  [ "$free_mb" -ge "$needed" ] ||
-    give_up "$me needs a new copy of the database, which takes $needed MB, but $1 has only $free_mb MB free. Free up space or enlarge the disk."
-}
-
-check_copy() {
-  read_tablespaces || retry_later
-  discard_copy
-  ask_primary "SELECT (sum(pg_tablespace_size(oid)) / 1048576)::bigint FROM pg_tablespace
-    WHERE pg_tablespace_location(oid) NOT LIKE '/%'" || retry_later
-  reserve_room "${data%/*}" "$said"
-  each_tablespace check_tablespace
-  # Only a working replica has something to lose by trying.
-  [ "$standing" != replica ] || check_primary_files
-}
-
-discard_copy() {
-  rm -rf "$fresh" "$fresh"-[0-9]*
-  each_tablespace discard_tablespace
-}
-
-run_base_backup() {
-  each_tablespace stage_tablespace >"$state/mappings" &&
-    as_user xargs -d '\n' "$programs/pg_basebackup" -w -D "$fresh" -d "$connection" --checkpoint=fast --slot="$slot" --no-manifest <"$state/mappings"
-}
-
-# copy_label DIRECTORY: under SELinux, files inherit the label of their directory, and PostgreSQL can read only its own.
-copy_label() {
-  chcon -h --reference="$data" "$1" 2>/dev/null || chcon -h -t postgresql_db_t "$1" 2>/dev/null || :
-}
-
-# Copies the primary into a new directory. The old one is renamed once the copy is complete, and never removed.
-copy() {
-  fresh=$data.bulkhead-copy
-  [ "$content" = empty ] && kept=$data.empty || kept=$data.old
-  check_copy
-  case "$standing" in none | damaged) ;; *) mark_stale || retry_later ;; esac
-  end_session
-  : >"$state/copying"
-  forget need
-  stop_server
-  ask_primary "SELECT pg_terminate_backend(active_pid), pg_sleep(0.2) FROM pg_replication_slots WHERE slot_name = '$slot' AND active;
-    SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = '$slot'; $create_slot" || retry_later
-  mkdir -m 700 "$fresh" && chown -h "$OCF_RESKEY_user:" "$fresh" || give_up "Cannot create $fresh on $me."
-  copy_label "$fresh"
-  if ! said=$(run_base_backup 2>&1); then
-    discard_copy
-    give_up "Copying the database from $peer to $me failed: $(echo "$said" | grep -m 1 'error: ' || words)"
-  fi
-  [ "$peer_standing" = forced ] && descent=$peer_token || descent=-
-  (mark_copy "$fresh" "$descent") || retry_later
-  # A server that was started in the meantime must not keep running in the renamed directory.
-  stop_server
-  kept=$kept-$(date -u +%Y%m%d-%H%M%S)
-  if [ -e "$data" ] && ! rmdir "$data" 2>/dev/null; then
-    mv -T "$data" "$kept" || give_up "Cannot rename $data on $me."
-    log_event "kept the previous data directory as $kept"
-  fi
-  said=$(each_tablespace install_tablespace 2>&1) || give_up "Cannot move a new tablespace into place on $me: $(words)"
-  mv -T "$fresh" "$data" && sync "${data%/*}/" || retry_later
-  [ ! -d "$data.rewinding" ] || rmdir "$data.rewinding"
-  forget recopy since-detached
-  log_event "copied the database from $peer"
-  exit
 }

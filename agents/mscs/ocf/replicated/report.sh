@@ -1,4 +1,24 @@
 # Tells Pacemaker, and through it the admin, what a check has found (docs/internals/pair-internals.md). It decides nothing.
+# State files: shown
+
+# What the admin must do, what could go wrong, and why clients are not served.
+need='' risk='' outage=''
+# The code of the command that helps, and the message that it belongs to.
+advice='' advised=''
+# What a forced promotion would lose.
+loss=''
+replication='' lag='' lag_seconds='' eligible=''
+# Why a step has failed.
+failure=''
+is_unreported=''
+
+set_need() { need=$1; }
+set_risk() { risk=$1; }
+set_outage() { outage=$1; }
+advise() { advice=$1 advised=$2; }
+set_replication() { replication=$1; }
+set_lag() { lag=$1 lag_seconds=$2; }
+set_eligible() { eligible=$1; }
 
 log_event() {
   logger -t "replicated-postgresql($instance)" -- "$*" 2>/dev/null || :
@@ -6,6 +26,7 @@ log_event() {
 
 # show NAME VALUE: sets a node attribute, or removes it. Every change makes Pacemaker plan again.
 show() {
+  local shown
   recall shown "shown-$1" && [ "$shown" = "=$2" ] && return
   if [ -n "$2" ]; then
     timeout 5 attrd_updater --name "$1-$instance" --update "$(printf '%.700s' "$2" | tr -c '[:print:]' '?')"
@@ -14,6 +35,8 @@ show() {
   fi >/dev/null 2>&1 && printf '=%s\n' "$2" >"$state/shown-$1" || is_unreported=yes
 }
 
+forget_shown() { rm -f "$state"/shown-*; }
+
 fail() {
   failure=$*
   return 1
@@ -21,12 +44,12 @@ fail() {
 
 # Publishes the result of a check. After a change of roles, it lets Pacemaker finish starting the group first.
 report() {
+  local patience score note older previous
   publish
-  if [ -e "$state/since-role" ]; then has_lasted role 150 || return 0; fi
-  forget since-role
+  has_role_settled || return 0
   # A server that is full has answered, so waiting would prove nothing more.
-  case "$silence" in *'too many clients'*) tolerance=0 ;; esac
-  [ -z "$silence" ] || [ -n "$disk_fault" ] || [ "$server" = recovering ] || ! has_lasted silent "$tolerance" || explain_silence
+  case "$silence" in *'too many clients'*) patience=0 ;; *) patience=$tolerance ;; esac
+  [ -z "$silence" ] || [ -n "$disk_fault" ] || [ "$server" = recovering ] || ! has_been_silent "$patience" || explain_silence
   # Both nodes use the same score, so that only Pacemaker's own preferences move the primary. The winner of a term has a
   # higher one, because a former primary that was not fenced can return with its role.
   case "$arbiter:$role:$standing" in witness:primary:sole | witness:primary:forced) score=2000 ;; *) score=1000 ;; esac
@@ -46,10 +69,10 @@ report() {
   show bulkhead-needs "$need"
   show bulkhead-loss "$loss"
   note='' older=''
-  for kept in "$data".old-*; do
-    [ -d "$kept" ] || continue
+  for previous in "$data".old-*; do
+    [ -d "$previous" ] || continue
     [ -z "$note" ] || older=", and older data beside it"
-    note="The previous data of $me is kept in $kept$older. It may contain commits that the primary lacks. Remove it when you no longer need it."
+    note="The previous data of $me is kept in $previous$older. It may contain commits that the primary lacks. Remove it when you no longer need it."
   done
   [ ! -d "$data.unarchived" ] ||
     note="The WAL archive has a gap, because archiving failed when $me was the primary. The segments are in $data.unarchived, and archive_command is retried for them. $note"
@@ -71,7 +94,7 @@ explain_failure() {
     *:hung) if [ -e "$state/handover" ]; then reason "$(explain_stall | sed 's/\. .*//')"; else reason "PostgreSQL runs but does not answer"; fi ;;
     :standby:writable) reason "PostgreSQL was promoted outside the pair" ;;
     :primary:readonly) reason "PostgreSQL is read-only" ;;
-    :primary:writable) reason "$standing_file cannot be read" ;;
+    :primary:writable) reason "$data/$standing_name cannot be read" ;;
     *) report_exit ;;
   esac
 }
@@ -82,23 +105,22 @@ explain_unstartable() {
 
 # Sets $need if only an admin can give this node the right to be promoted.
 explain_wait() {
-  force="bulkhead mscs promote $target --to"
   case "$fact_right:$standing:$peer_standing" in
-    diverged:*) need="Both nodes have accepted commits that the other lacks. Choose one with: $force NODE. The other's data is kept." ;;
+    diverged:*) need="Both nodes have accepted commits that the other lacks. Choose one with: bulkhead mscs promote $target --to NODE. The other's data is kept." ;;
     no:none:none) explain_first_start ;;
     no:*) explain_missing_data ;;
   esac
 }
 
 offer_promotion() {
-  need="$1, run: $force $me"
+  need="$1, run: bulkhead mscs promote $target --to $me"
   advice=promote advised=$need
 }
 
 explain_first_start() {
   case "$content:$peer_content" in
     data:data | standby:standby | standby:empty | standby:missing)
-      need="Both nodes have a database, so neither was changed. Choose the one to use with: $force NODE. The other's data is kept."
+      need="Both nodes have a database, so neither was changed. Choose the one to use with: bulkhead mscs promote $target --to NODE. The other's data is kept."
       [ "$content" = data ] || offer_promotion "$data on $me is a standby or a backup, so it may be incomplete. To use it anyway"
       ;;
     missing:missing) need="Neither node has a database in $data. Create one with initdb on one of them." ;;
@@ -118,16 +140,17 @@ explain_missing_data() {
   esac
 }
 
-# Says what a forced promotion would lose. Nothing is set if this node has no data to promote.
+# Prints what a forced promotion would lose, or nothing if this node has no data to promote.
 describe_loss() {
   [ -z "$unusable" ] || return 0
   case "$standing:$content" in
-    none:data | none:standby) loss="The database on $peer is replaced by a copy of the one on $me." ;;
+    none:data | none:standby) echo "The database on $peer is replaced by a copy of the one on $me." ;;
     none:* | damaged:*) ;;
     replica:* | stale:*)
-      loss="Every commit that $peer acknowledged after it lost contact with $me is lost."
-      [ -z "$last_commit" ] || loss="$loss The last commit on $me is from $last_commit UTC."
+      echo "Every commit that $peer acknowledged after it lost contact with $me is lost.${last_commit:+ The last commit on $me is from $last_commit UTC.}"
       ;;
-    *) loss="If $peer has been the primary without $me, every commit that it acknowledged in that time is lost." ;;
+    *) echo "If $peer has been the primary without $me, every commit that it acknowledged in that time is lost." ;;
   esac
 }
+
+explain_loss() { loss=$(describe_loss); }

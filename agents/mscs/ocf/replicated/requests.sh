@@ -1,7 +1,9 @@
 # Takes the requests of `bulkhead mscs promote`, `recopy`, `move` and `restart`.
+# State files: chosen recopy since-chosen
 
 # A fault is reported once it has lasted this long, in hundredths of a second.
 tolerance=200
+request=unread
 
 take_request() {
   # A choice that Pacemaker has not acted on must not surprise anyone later.
@@ -11,7 +13,7 @@ take_request() {
   request=${request%\"}
   case "$role:$request" in
     # This one is removed once its result has been reported.
-    *:check) tolerance=0; forget since-settings; return ;;
+    *:check) tolerance=0; recheck_settings; return ;;
     standby:promote | standby:recopy) ;;
     *) return ;;
   esac
@@ -20,17 +22,19 @@ take_request() {
   stop_job
   read_standing
   case "$request:$peer_role" in
-    recopy:primary) : >"$state/recopy"; forget need since-retry; start_job ;;
+    recopy:primary) : >"$state/recopy"; forget_need; forget_retry; start_job ;;
     recopy:* | promote:primary) ;;
     promote:*)
       carry_out_rules answer
-      case "$fact_right" in no | diverged) describe_loss ;; esac
-      [ -z "$loss" ] || : >"$state/chosen"
-      loss=''
+      case "$fact_right" in no | diverged) [ -z "$(describe_loss)" ] || : >"$state/chosen" ;; esac
       forget since-chosen
       ;;
   esac
 }
+
+claim_choice() { echo claimed >"$state/chosen"; }
+forget_choice() { forget chosen; }
+forget_recopy() { forget recopy; }
 
 remove_request() {
   timeout 5 attrd_updater --private --name "bulkhead-request-$instance" --delete >/dev/null 2>&1
@@ -38,6 +42,7 @@ remove_request() {
 
 # In planned work, the server keeps serving until the agent has had PgBouncer paused (src/operations/demotion-hold.ts).
 await_pause() {
+  local wanted hold_seconds
   wanted=/run/bulkhead/hold-demotion-$instance
   { read -r hold_seconds <"$wanted" && true >"$wanted"; } 2>/dev/null || return 0
   start_timer

@@ -1,5 +1,6 @@
 # At rest, the node's agent observes the server and the witness, and the check only reads its confirmation
 # (docs/internals/decisions/0025). The other side of these files is src/inspector/postgres/rest-watcher.ts.
+# State files: checked expected
 
 confirmation=${HA_RSCTMP%/*}/bulkhead/unchanged-$instance
 # An older confirmation is ignored, in hundredths of a second.
@@ -7,36 +8,47 @@ max_confirmation_age=50
 
 # Exits with the last result, unless something has changed.
 repeat_result() {
+  local last_role
   is_resting "$action" && is_confirmed && [ -w "$pacemaker_log" ] || return 0
-  { read -r data; read -r _; read -r programs; } <"$state/layout"
+  recall_layout
   is_postmaster_idle && is_lease_kept && has_witness_answered || return 0
   ! is_write_pending && read_write_result && [ -z "$write_error" ] || return 0
-  ! is_due write-test 200 || start_write_test write_blocks
+  test_writes_if_due
   note_check
-  recall role role
-  [ "$role" = primary ] && exit "$promoted"
+  recall last_role role
+  [ "$last_role" = primary ] && exit "$promoted"
   exit "$success"
 }
 
+# Every other call but the lease's begins with this.
+leave_rest() {
+  end_rest
+  : >"$state/checked"
+}
+
 is_confirmed() {
+  local checked confirmed_at confirmed
   recall checked checked && [ -s "$confirmation" ] && read -r confirmed_at confirmed <"$confirmation" &&
     [ "$confirmed" = "$checked" ] && [ $((now - confirmed_at)) -le "$max_confirmation_age" ]
 }
 
 # The agent's session would not notice a postmaster that has stopped accepting others. Some kernels name no function.
 is_postmaster_idle() {
-  recall postmaster launched && [ "/proc/$postmaster/exe" -ef "$programs/postgres" ] && is_asleep "$postmaster" || return 1
-  { read -r waits_in <"/proc/$postmaster/wchan"; } 2>/dev/null
+  local launched waits_in=''
+  recall launched launched && [ "/proc/$launched/exe" -ef "$programs/postgres" ] && is_asleep "$launched" || return 1
+  { read -r waits_in <"/proc/$launched/wchan"; } 2>/dev/null
   case "${waits_in:-0}" in 0 | *poll* | *select*) ;; *) return 1 ;; esac
 }
 
 is_lease_kept() {
+  local renewer
   [ -e "$state/leased" ] || return 0
   recall renewer renewer && [ -e "/proc/$renewer/cwd" ] && [ ! -e "$state/lease-error" ]
 }
 
 # The last full check may have left a poll running.
 has_witness_answered() {
+  local latest
   recall latest answer || return 0
   case "$latest" in *' open '*) ;; *) return 1 ;; esac
 }
@@ -49,6 +61,7 @@ note_check() {
 
 # Only the next full check can find that a suspicion has ended, or that it has lasted.
 is_any_timer_running() {
+  local timed
   [ -z "$is_timing" ] || return 0
   [ ! -s "$symptoms-stall" ] || { read -r _ timed <"$symptoms-stall" && [ -n "$timed" ] && return 0; }
   [ -e "$state/since-role" ]
@@ -56,19 +69,19 @@ is_any_timer_running() {
 
 # rest_if_settled SQL: the statement must stay true.
 rest_if_settled() {
-  [ "$decision:${witness:-ready}" = eligible:ready ] || [ "$fact_mode:$decision" = asynchronous:done ] || return 0
+  local asked='' file
+  [ "$outcome:${witness:-ready}" = eligible:ready ] || [ "$fact_mode:$outcome" = asynchronous:done ] || return 0
   [ -z "$need$risk$outage$silence$start_error$unusable$disk_fault$write_error$is_full$is_unreported" ] || return 0
-  case "${request-unread}" in
+  case "$request" in
     check | promote | recopy) return 0 ;;
     # The primary does not look for a request in every check.
     unread) [ "$state/since-request" -nt "$pacemaker_log" ] || return 0 ;;
   esac
   ! is_any_timer_running && [ ! -d "$data.unarchived" ] || return 0
   is_log_in_use && [ -s "$state/watched" ] || return 0
-  asked=''
   [ "$arbiter" != witness ] || { read_witness; asked="$witness_address $instance $term $me"; }
   printf '%s\n' "$data" "$programs" "$major" "$OCF_RESKEY_socket_directory" "$OCF_RESKEY_port" "$min_free_mb" "$asked" "$1" >"$state/expected"
-  set -- "$pacemaker_log" "$corosync_conf" "$corosync_key" "${data%/*}" "$data" "$data/postmaster.pid" "$standing_file" "${own_file%/*}"
+  set -- "$pacemaker_log" "$corosync_conf" "$corosync_key" "${data%/*}" "$data" "$data/postmaster.pid" "$data/$standing_name" "${settings_file%/*}"
   while read -r file; do set -- "$@" "$file"; done <"$state/watched"
   begin_rest "$@" && note_check
 }

@@ -1,5 +1,7 @@
 # Generated from packages/core/src/mscs/replication. Don't edit it: see docs/contributing.md.
 
+decision='' fact_peer_grant='' fact_right=''
+
 # decide CALL: sets $decision to the next step or to an outcome.
 decide() {
   rules_peer_grant

@@ -1,11 +1,22 @@
-# Starts, promotes, stops and queries the local server.
+# Starts, observes, promotes and stops the local server.
+# State files: launched no-archive no-target own-limits raised restore
+
+server='' is_clean=no wal_end='' children=''
+# From the control file.
+cluster_state='' own_system='' last_checkpoint='' wal_limits=''
+
+# A query can show more than the processes and files do.
+set_server() { server=$1; }
+set_wal_end() { wal_end=$1; }
 
 is_our_server() {
+  local launched
   recall launched launched && find_postmaster && [ "$postmaster" = "$launched" ]
 }
 
 # Sets $server from the processes and files alone. $wal_end: the position after a clean shutdown.
 observe_server() {
+  local server_status=''
   is_clean=no wal_end=''
   if is_our_server; then
     { for _ in 1 2 3 4 5 6 7 8; do read -r server_status; done; } 2>/dev/null <"$data/postmaster.pid"
@@ -30,6 +41,7 @@ observe_server() {
 
 # $wal_limits: the last primary's values of $limit_names.
 read_control() {
+  local key value
   cluster_state='' own_system='' wal_limits=''
   while IFS=: read -r key value; do
     value=${value#"${value%%[! ]*}"}
@@ -51,6 +63,7 @@ start_primary() {
 
 # The command line overrides every settings file.
 start_standby() {
+  local limit kind restore
   create_file standby.signal && write_settings || return
   read_control
   case "$cluster_state" in 'in production' | 'shut down') [ -e "$data/backup_label" ] || end_restore ;; esac
@@ -66,24 +79,40 @@ start_standby() {
     set -- "$@" --recovery_target_timeline=latest
     # A former primary has all the WAL, like a replica with a grant. It must not wait for an archive, or follow a
     # newer timeline from there before it is rewound.
-    ! is_holder || { : >"$state/no-archive"; set -- "$@" --recovery_min_apply_delay=0; }
+    ! is_holder || { ignore_archive; set -- "$@" --recovery_min_apply_delay=0; }
     restore=$(setting restore_command)
-    (umask 077; restore_script >"$state/restore"; chown "$OCF_RESKEY_user" "$state/restore")
+    (umask 077; restore_script "$restore" >"$state/restore"; chown "$OCF_RESKEY_user" "$state/restore")
     [ -z "$restore" ] || set -- "$@" "--restore_command=test ! -e $state/no-archive && sh $state/restore %f %p %r"
   fi
   launch_server "$@"
 }
 
-# The archive can have the timeline of a restored copy, so only a forced promotion looks for timelines there.
+ignore_archive() { : >"$state/no-archive"; }
+use_archive() { forget no-archive; }
+
+# Notes the limits of a server that version 0.3.0 has started without a recovery target.
+adopt_old_server() {
+  query 2 "SELECT string_agg(current_setting(name), ' ') FROM regexp_split_to_table('$limit_names', ' ') AS name" || return 0
+  echo "$said" >"$state/own-limits"
+  echo "$postmaster" >"$state/no-target"
+}
+
+# restore_script COMMAND: the archive can have the timeline of a restored copy, so only a forced promotion looks for timelines there.
 restore_script() {
   echo "case \$1 in *.history) [ -e $state/chosen ] || exit 1 ;; esac"
-  printf '%s\n' "$restore" | expand_placeholders
+  printf '%s\n' "$1" | expand_placeholders
 }
 
 # Starts the server with these options. It may still be recovering afterward.
 launch_server() {
+  local child patience=2
   remove_overrides
-  forget handover written since-silent since-detached since-settings
+  [ "$action" != start ] || patience=10
+  forget_handover
+  forget_written_settings
+  note_answer
+  forget_detachment
+  recheck_settings
   write_settings || return
   prepare_start
   [ ! -e "$data/postmaster.pid" ] || rm -f "$data/postmaster.pid"
@@ -95,22 +124,24 @@ launch_server() {
   child=$!
   echo "$child" >"$state/launched"
   echo "$child" >"$state/no-target"
-  printf '%s\n' "$data" "$config" "$programs" "$major" >"$state/layout"
+  save_layout
   start_timer
   while [ -e "/proc/$child/cwd" ]; do
     observe_server
     read_timer
-    case "$server" in readonly | writable) break ;; recovering) [ "$elapsed" -lt "${patience:-2}" ] || break ;; esac
+    case "$server" in readonly | writable) break ;; recovering) [ "$elapsed" -lt "$patience" ] || break ;; esac
     sleep 0.02
   done
   inspect_standby
-  [ "$server" != exited ] || { said=''; fail "PostgreSQL does not start: $(why_not_started)"; save_failed_start; return 1; }
+  # The output of that query says nothing about the start.
+  [ "$server" != exited ] || { capture true; fail "PostgreSQL does not start: $(why_not_started)"; save_failed_start; return 1; }
   rm -f "$starting"
 }
 
 # It needs no connection. Without a recovery target, PostgreSQL first replays all its WAL, even if replay is paused or
 # delayed. This step is repeated until the server is writable.
 promote_server() {
+  local deadline
   read_children
   # shellcheck disable=SC2086
   kill -CONT "$postmaster" $children 2>/dev/null
@@ -134,29 +165,30 @@ end_read_only_sessions() {
 }
 
 stop_server() {
+  local address service=''
   if [ "$role" = primary ]; then
     [ "$server" != writable ] || [ -e "$state/since-silent" ] || [ -n "$disk_fault" ] || checkpoint 2>/dev/null
     [ "$server" != writable ] || [ -n "$disk_fault" ] || await_pause
     for address in $own_addresses; do hold_if_closed "$address"; done
   fi
-  forget launched layout raised
+  forget launched raised
+  forget_layout
   if [ -e "$state/handover" ] || [ "${disk_fault:+$role}" = standby ]; then
     kill_server
-    forget handover
+    forget_handover
   elif find_postmaster; then
-    pid=$postmaster
     read_children
     # A stopped process handles no signals until it is continued.
     # shellcheck disable=SC2086
-    kill -CONT "$pid" $children 2>/dev/null
-    [ "$server" != foreign ] || service=$(grep -so -m 1 'postgresql[^/]*\.service$' "/proc/$pid/cgroup")
+    kill -CONT "$postmaster" $children 2>/dev/null
+    [ "$server" != foreign ] || service=$(grep -so -m 1 'postgresql[^/]*\.service$' "/proc/$postmaster/cgroup")
     shut_down end_other_streams
     # systemd now runs the unit's stop command, which must not hit the next server.
     [ -z "$service" ] || timeout 20 systemctl stop "$service"
   fi
   # The postmaster removes this file only after its last child has exited.
   [ ! -e "$data/postmaster.pid" ] && [ "$server" != exited ] || end_orphans
-  launch=current replayed='' is_streaming=''
+  forget_recovery
   observe_server
 }
 
@@ -167,6 +199,7 @@ end_other_streams() {
 
 # Reads the output of `titles`.
 end_processes() {
+  local backend
   while IFS=/ read -r _ _ backend _; do kill -TERM "$backend" 2>/dev/null; done
 }
 
@@ -185,28 +218,10 @@ read_children() {
 
 # titles PATTERN: prints "/proc/PID/cmdline:MATCH" for each of the server's processes whose title matches.
 titles() {
+  local process
   read_children
   for process in $children; do set -- "$@" "/proc/$process/cmdline"; done
   grep -saoHE "$@" /dev/null
-}
-
-# query SECONDS STATEMENT...: runs the statements on the local server, and stores their output in $said.
-query() {
-  query_seconds=$1
-  shift
-  for statement; do shift; set -- "$@" -c "$statement"; done
-  said=$(as_user PGOPTIONS="$session_options" timeout "$query_seconds" "$programs/psql" -XqAt -F ' ' -v ON_ERROR_STOP=1 \
-    -h "$(place)" -p "$OCF_RESKEY_port" -U "$OCF_RESKEY_user" -d postgres "$@" 2>&1)
-}
-# The checks stay out of the admin's statement log, and don't wait while pg_stat_statements rewrites its file.
-session_options="$client_options -c jit=off -c log_statement=none -c log_min_duration_statement=-1 -c pg_stat_statements.track=none"
-
-# note_silence CODE: after a failed query. A server that refuses queries, for example during recovery, is alive.
-note_silence() {
-  if [ "$1" = 124 ]; then silence="it does not respond" is_mute=yes; else silence=$(words); fi
-  has_lasted silent 1500 || return 0
-  look 5
-  [ $? -lt 2 ] || server=hung
 }
 
 last_error() {

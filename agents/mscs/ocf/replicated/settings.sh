@@ -1,7 +1,9 @@
 # The settings that Bulkhead puts around the admin's postgresql.conf.
+# State files: postgresql.conf postgresql.new written
 
 # A standby needs at least the primary's values. They are in the order of pg_controldata.
 limit_names='max_connections max_worker_processes max_wal_senders max_prepared_transactions max_locks_per_transaction'
+awaited_name='' raised=''
 
 # setting NAME [FILE]: prints the value that a start would use. It needs no running server.
 setting() {
@@ -14,6 +16,7 @@ quoted() {
 
 # Sets $awaited_name. No replica has the name that strict mode waits for while the primary is alone.
 name_awaited() {
+  local sync
   recall sync sync
   awaited_name=${sync:+bulkhead_$sync}
   [ "$OCF_RESKEY_strict" != yes ] || : "${awaited_name:=bulkhead_none}"
@@ -21,10 +24,10 @@ name_awaited() {
 
 # Reloads the server if the settings have changed. They are in memory, so they can be changed on a full disk.
 write_settings() {
+  local slot_limit included upstream written
   name_awaited
   recall slot_limit slot-limit
-  own_file=${config:-$data/postgresql.conf}
-  included=$own_file
+  included=$settings_file
   [ ! -e "$state/fallback" ] || included=$state/last-good.conf
   upstream=
   if [ -n "$session" ] && [ -n "$peer" ]; then
@@ -33,16 +36,20 @@ write_settings() {
   fi
   recall written written
   [ "$written" != "$awaited_name|$slot_limit|$included|$upstream" ] || return 0
-  settings_text >"$state/postgresql.new" && chmod 644 "$state/postgresql.new" &&
+  settings_text "$included" "$upstream" "$slot_limit" >"$state/postgresql.new" && chmod 644 "$state/postgresql.new" &&
     mv "$state/postgresql.new" "$state/postgresql.conf" || fail "Cannot write to $state" || return
   printf '%s\n' "$awaited_name|$slot_limit|$included|$upstream" >"$state/written"
   reload_server
 }
 
+forget_written_settings() { forget written; }
+
 settings_text() {
-  echo "# Written by Bulkhead. Make your changes in $own_file, which can override the settings before the include."
+  local included="$1" upstream="$2" slot_limit="$3" sync list others
+  recall sync sync
+  echo "# Written by Bulkhead. Make your changes in $settings_file, which can override the settings before the include."
   for list in hba ident; do
-    [ ! -f "${own_file%/*}/pg_$list.conf" ] || printf '%s\n' "${list}_file = $(quoted "${own_file%/*}/pg_$list.conf")"
+    [ ! -f "${settings_file%/*}/pg_$list.conf" ] || printf '%s\n' "${list}_file = $(quoted "${settings_file%/*}/pg_$list.conf")"
   done
   # Subscribers of failover slots must not get ahead of a replica that can be promoted, or wait for one that cannot.
   [ "$major" -lt 17 ] || echo "synchronized_standby_slots = '${sync:+$slot}'"
@@ -72,6 +79,7 @@ reload_server() {
 
 # ALTER SYSTEM and backup tools write to a file that overrides all others.
 remove_overrides() {
+  local overrides
   overrides="primary_conninfo|primary_slot_name|synchronous_standby_names"
   is_restoring || [ "$standing" = none ] || overrides="$overrides|recovery_target[a-z_]*"
   overrides="^[[:space:]]*(($overrides)[[:space:]=]|synchronized_standby_slots = '$slot')"
@@ -84,16 +92,18 @@ remove_overrides() {
 
 # The server always reads this file, and ignores every reload while it has an error.
 disable_broken_override() {
+  local line
   line=$(printf %s "$start_error" | sed -n 's/.*postgresql\.auto\.conf" line \([0-9][0-9]*\).*/\1/p')
   [ -n "$line" ] || return 0
   as_user sed -i "${line}s/^/# Disabled by Bulkhead: /" "$data/postgresql.auto.conf"
   as_user sync "$data/postgresql.auto.conf"
   log_event "disabled line $line of $data/postgresql.auto.conf, which kept commits waiting"
-  forget since-settings
+  recheck_settings
 }
 
 # Sets $raised to the limits that the WAL needs to be higher than this node's own, as NAME=VALUE.
 find_raised_limits() {
+  local own_limits needed_limits limit own needed
   recall own_limits own-limits
   raised='' needed_limits=${wal_limits# }
   for limit in $limit_names; do
@@ -104,6 +114,7 @@ find_raised_limits() {
 }
 
 have_limits_changed() {
+  local launched_with
   read_control
   find_raised_limits
   recall launched_with raised

@@ -1,7 +1,16 @@
 # The check of a node that is not the primary: a replica, a former primary, or a node without data.
+# State files: since-replay since-standby since-waiting streamed value-replay
+
+# The results of $standby_query.
+standby_query='' replayed='' received='' is_streaming='' is_settled='' is_paused='' has_target='' replay_wait='' apply_delay=''
+last_commit=''
+launch=current
+# Why the replay of a backup cannot reach its target.
+missed_target=''
 
 check_standby() {
-  replication=disconnected
+  local is_rejoining=''
+  set_replication disconnected
   [ "$peer_standing" != unknown ] || return "$success"
   take_request
   [ "$peer_role" = primary ] || stop_job
@@ -11,8 +20,8 @@ check_standby() {
   carry_out_rules answer
   if [ -n "$is_rejoining" ]; then
     ! is_our_server || read_standby_status || note_silence $?
-    [ "$server" = readonly ] || silence=''
-    server=busy
+    [ "$server" = readonly ] || ignore_silence
+    set_server busy
   else
     inspect_standby
     ! { is_our_server || [ -n "$disk_fault" ]; } || check_durability "$received"
@@ -20,24 +29,26 @@ check_standby() {
   fi
   poll_witness
   carry_out_rules standby
-  [ "$decision" != failed ] || { explain_failure; return "$error"; }
-  [ "$decision" != eligible ] || eligible=yes
+  [ "$outcome" != failed ] || { explain_failure; return "$error"; }
+  [ "$outcome" != eligible ] || set_eligible yes
   ! is_our_server || write_settings
-  is_holder || [ "$fact_grant" != none ] || forget no-archive
+  is_holder || [ "$fact_grant" != none ] || use_archive
   if [ "$peer_role" = primary ]; then follow_primary; else await_primary; fi
-  [ "$fact_startable" = yes ] || { eligible=''; explain_unstartable; }
-  ! is_holder || replication=catching-up
-  [ "$standing:$eligible" = replica:yes ] && ready=yes || ready=no
-  replay=free
+  [ "$fact_startable" = yes ] || { set_eligible ''; explain_unstartable; }
+  ! is_holder || set_replication catching-up
+  [ "$standing:$eligible" = replica:yes ] && set_ready yes || set_ready no
+  set_replay free
   [ "$standing" != replica ] || explain_replay
   retry_archiving
   report
   ! is_replica_settled || rest_if_settled "SELECT replayed >= received AND is_streaming AND NOT is_paused AND apply_delay = '0' AND NOT has_target
-    FROM ($status_query) AS status (replayed, received, is_streaming, replay_wait, is_paused, apply_delay, has_target)"
+    FROM ($standby_query) AS status (replayed, received, is_streaming, replay_wait, is_paused, apply_delay, has_target)"
   return "$success"
 }
 
 is_replica_settled() {
+  local launched_with
+  recall launched_with raised
   [ "$standing:$eligible:$peer_role:$server:$launch:$is_streaming:$fact_lineage" = replica:yes:primary:readonly:current:t:same ] &&
     [ ! -e "$state/recopy" ] && [ -z "$launched_with" ]
 }
@@ -45,28 +56,26 @@ is_replica_settled() {
 # Refines $server with a query, and sets $launch.
 inspect_standby() {
   observe_server
-  launch=current silence=''
+  launch=current
+  ignore_silence
   case "$server" in
     # Failures would ban the node, so it waits for space. Version 13 exits if a limit is too low.
     exited) if [ -n "$is_full" ] || { [ -e "$state/raised" ] && have_limits_changed; }; then stop_server; fi ;;
     readonly | recovering) inspect_recovery ;;
   esac
   # It was promoted, and may have been stopped since.
-  [ "$standing" != replica ] || [ -e "$data/standby.signal" ] || server=writable
+  [ "$standing" != replica ] || [ -e "$data/standby.signal" ] || set_server writable
 }
 
 inspect_recovery() {
+  local checked launched_with
   read_standby_status || note_silence $?
-  [ "$is_settled" != t ] || wal_end=$replayed
+  [ "$is_settled" != t ] || set_wal_end "$replayed"
   if is_restoring; then
     inspect_restore
   elif ! recall checked no-target || [ "$checked" != "$postmaster" ]; then
     # Version 0.3.0 has started this server.
-    if [ "$has_target" = f ] &&
-      query 2 "SELECT string_agg(current_setting(name), ' ') FROM regexp_split_to_table('$limit_names', ' ') AS name"; then
-      echo "$said" >"$state/own-limits"
-      echo "$postmaster" >"$state/no-target"
-    fi
+    [ "$has_target" != f ] || adopt_old_server
     case "$has_target:$action" in t:* | :promote) launch=outdated ;; esac
   fi
   # Replay pauses when the primary has raised a limit.
@@ -78,19 +87,20 @@ inspect_recovery() {
 
 # A promotion would end the replay of a backup too early.
 inspect_restore() {
-  wal_end=''
+  set_wal_end ''
   [ "$server" = readonly ] || return 0
   case "$has_target:$is_paused:$is_settled" in
     t:t:* | f:*:t) return ;;
     t:f:t) missed_target="The WAL of the backup on $me ends before its recovery target. Check restore_command, or restore it again with an earlier target." ;;
   esac
-  server=recovering
+  set_server recovering
 }
 
 # Sets $replayed to an empty string if the server does not answer. $is_settled: it has replayed all its WAL.
 read_standby_status() {
+  local unwanted
   replayed='' is_settled='' is_paused='' has_target=''
-  status_query="SELECT coalesce(pg_last_wal_replay_lsn() - '0/0', 0),
+  standby_query="SELECT coalesce(pg_last_wal_replay_lsn() - '0/0', 0),
       coalesce(greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0', 0),
       coalesce((pg_stat_get_wal_receiver()).status = 'streaming', false),
       coalesce((SELECT wait_event_type || ':' || wait_event FROM pg_stat_get_activity(NULL) WHERE backend_type = 'startup'), '-'),
@@ -100,63 +110,69 @@ read_standby_status() {
         OR current_setting('recovery_target_timeline') <> 'latest' AND '$standing' = 'replica'"
   # A slot that is left from this node's time as the primary would keep WAL forever.
   [ "$standing" = replica ] && unwanted=$slot || unwanted=
-  query 2 "$status_query,
+  query 2 "$standby_query,
       (SELECT count(pg_drop_replication_slot(slot_name)) FROM pg_get_replication_slots() WHERE slot_name = '$unwanted' AND NOT active),
       to_char(pg_last_xact_replay_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI:SS')" || return
   read -r replayed received is_streaming replay_wait is_paused apply_delay has_target _ last_commit <<END
 $said
 END
   [ "$replay_wait" = Timeout:RecoveryRetrieveRetryInterval ] && is_settled=t || is_settled=f
-  forget since-silent
-  # After a restart, the server reports less than it has on disk.
-  recall position position
-  [ -z "$session" ] || [ "$received" -le "${position:-0}" ] || echo "$received" >"$state/position"
+  note_answer
+  note_position "$received"
 }
+
+forget_recovery() { launch=current replayed='' is_streaming=''; }
+forget_standby_state() { forget since-standby since-waiting value-replay; }
 
 # Sets $risk if a takeover would first have to wait for replay.
 explain_replay() {
+  local stuck_at
   [ -n "$replayed" ] || return 0
   stuck_at=''
   [ "$replayed" -ge "$received" ] || stuck_at=$replayed
   # The last record can be incomplete. A stopped process also appears to wait for WAL.
   case "$replay_wait" in *:RecoveryWalStream | *:RecoveryRetrieveRetryInterval) [ -z "$stuck_at" ] || is_replay_stopped || stuck_at='' ;; esac
   if [ "$is_paused" = t ]; then
-    risk="Replay is paused on $me. Run this there: SELECT pg_wal_replay_resume()."
+    set_risk "Replay is paused on $me. Run this there: SELECT pg_wal_replay_resume()."
   elif [ "$apply_delay" != 0 ]; then
-    risk="Replay on $me is delayed by $apply_delay. Set recovery_min_apply_delay to 0."
+    set_risk "Replay on $me is delayed by $apply_delay. Set recovery_min_apply_delay to 0."
   elif lasts replay "$tolerance" "$stuck_at"; then
     case "$replay_wait" in
       Lock:* | Buffer*:* | *:RecoveryConflict*)
-        risk="Replay on $me is blocked by a query. Cancel that query, or lower max_standby_streaming_delay." ;;
-      *) ! has_lasted replay 500 || risk="Replay on $me makes no progress. Check its disk and its log." ;;
+        set_risk "Replay on $me is blocked by a query. Cancel that query, or lower max_standby_streaming_delay." ;;
+      *) ! has_lasted replay 500 || set_risk "Replay on $me makes no progress. Check its disk and its log." ;;
     esac
   fi
-  [ -z "$risk" ] || replay=held
+  [ -z "$risk" ] || set_replay held
 }
 
 is_replay_stopped() {
+  local startup
   startup=$(titles ': startup ')
   grep -qs '^State:.[Tt]' "${startup%%/cmdline*}/status"
 }
 
 follow_primary() {
-  forget chosen since-standby since-waiting
+  forget_choice
+  forget since-standby since-waiting
   if [ "$standing:$is_streaming:$fact_lineage" = replica:t:same ]; then
     # The reason for a refused copy stays for a minute.
-    [ -e "$state/recopy" ] && { is_job_running || ! has_lasted retry 6000; } || forget since-detached need recopy
-    replication=catching-up
+    [ -e "$state/recopy" ] && { is_job_running || ! has_retry_waited 6000; } || { forget_detachment; forget_need; forget_recopy; }
+    set_replication catching-up
   elif [ "$peer_ready" = yes ] && [ -z "$unusable" ]; then
     rejoin_in_background
   fi
-  [ "$standing" != replica ] || lag=$peer_lag lag_seconds=$peer_lag_seconds
+  [ "$standing" != replica ] || set_lag "$peer_lag" "$peer_lag_seconds"
   if is_job_running && [ -e "$state/copying" ]; then
-    replication=copying eligible=''
+    set_replication copying
+    set_eligible ''
   elif [ -n "$eligible" ]; then
-    replication=synchronous
+    set_replication synchronous
   elif [ "$fact_mode:$standing" = asynchronous:replica ] && [ -e "$state/position" ] &&
-    { [ "$is_streaming" = t ] || { [ -e "$state/streamed" ] && ! has_lasted detached 300; }; }; then
+    { [ "$is_streaming" = t ] || { [ -e "$state/streamed" ] && ! has_been_detached 300; }; }; then
     # This allows a switchover, in which the primary offers its shutdown checkpoint.
-    replication=asynchronous eligible=yes
+    set_replication asynchronous
+    set_eligible yes
     : >"$state/streamed"
   else
     forget streamed
@@ -165,21 +181,23 @@ follow_primary() {
 }
 
 await_primary() {
-  forget need since-detached since-retry
+  forget_need
+  forget_detachment
+  forget_retry
   case "$fact_right" in
     yes | after_revoking | after_claiming)
       forget since-waiting
       [ -z "$eligible" ] || has_lasted standby 0
-      [ "$standing" != replica ] || replication=synchronous lag=0 lag_seconds=0
-      need=$missed_target
-      [ -n "$eligible" ] || [ -z "$silence" ] || is_restoring || ! has_lasted silent 1000 ||
-        need="PostgreSQL on $me does not accept connections yet: $silence"
+      [ "$standing" != replica ] || { set_replication synchronous; set_lag 0 0; }
+      set_need "$missed_target"
+      [ -n "$eligible" ] || [ -z "$silence" ] || is_restoring || ! has_been_silent 1000 ||
+        set_need "PostgreSQL on $me does not accept connections yet: $silence"
       ;;
     *)
       forget since-standby
       explain_wait
       [ -n "$need" ] || has_lasted waiting 1000 || return 0
-      describe_loss
+      explain_loss
       # The peer is being promoted by force, which takes long in a restore.
       [ "$fact_lineage:$peer_role:$need" != superseded:standby: ] || return 0
       [ -n "$need" ] || [ -z "$loss" ] ||

@@ -1,10 +1,13 @@
 # The node's standing, in bulkhead.state in its data directory.
 
+standing_name=bulkhead.state
+standing='' token='' content=''
+
 # Sets $standing and $token: the session of `shared`, the one that `sole` has won the term against, or the forced
 # promotion that the data descends from.
 read_standing() {
-  standing_file=$data/bulkhead.state owner=
-  [ ! -r "$standing_file" ] || read -r owner standing token _ <"$standing_file"
+  local owner=''
+  [ ! -r "$data/$standing_name" ] || read -r owner standing token _ <"$data/$standing_name"
   # A backup or a copy from the other node has that node's file.
   [ "$owner" = "$me" ] || standing=none token=-
   # The file in a restored backup describes data that is gone.
@@ -14,17 +17,18 @@ read_standing() {
   [ ! -d "$data.rewinding" ] || standing=damaged
   content=-
   [ "$standing" != none ] || read_content
-  recall session session
+  recall_session
 }
 
 # write_standing STANDING [TOKEN]: overwrites one block in place, which works on a full disk.
 write_standing() {
-  [ -e "$standing_file" ] && is_new= || is_new=yes
-  forget offer
-  printf '%-511s\n' "$me $1 ${2:--}" | as_user dd of="$standing_file" bs=512 iflag=fullblock conv=notrunc,fdatasync status=none ||
-    fail "Cannot write $standing_file" || return
-  [ -z "$is_new" ] || sync "${standing_file%/*}" || return
-  forget term
+  local is_new
+  [ -e "$data/$standing_name" ] && is_new= || is_new=yes
+  forget_offer
+  printf '%-511s\n' "$me $1 ${2:--}" | as_user dd of="$data/$standing_name" bs=512 iflag=fullblock conv=notrunc,fdatasync status=none ||
+    fail "Cannot write $data/$standing_name" || return
+  [ -z "$is_new" ] || sync "$data" || return
+  forget_term
   [ "$standing" = "$1" ] || log_event "standing: $1"
   standing=$1 token=${2:--} content=-
 }
@@ -58,7 +62,7 @@ mark_replica() { write_standing replica; }
 mark_stale() { write_standing stale && observe_server; }
 
 mark_forced() {
-  mark_alone forced "$(new_token)" && echo claimed >"$state/chosen"
+  mark_alone forced "$(new_token)" && claim_choice
 }
 
 mark_alone() {

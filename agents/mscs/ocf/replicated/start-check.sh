@@ -1,14 +1,20 @@
 # Finds out whether the server could start with the admin's files as they are saved now.
+# State files: fallback last-good.conf last-good.new since-settings start-error watched
+
+start_error=''
+
+recall_start_error() { recall start_error start-error; }
+recheck_settings() { forget since-settings; }
 
 # Sets $start_error. PostgreSQL ignores a reload while a file is broken, so the last good settings then stand in.
 check_settings() {
-  own_file=${config:-$data/postgresql.conf}
+  local cause
   [ -z "$unusable" ] && [ -e "$data/PG_VERSION" ] || { start_error=''; forget start-error; return; }
   ! have_files_changed || forget since-settings
   if [ -n "$start_error" ]; then is_due settings 300; else is_due settings 3000; fi || return 0
   [ "$standing" = none ] || remove_overrides
-  printf '%s\n' "$own_file" "${own_file%/*}/pg_hba.conf" "${own_file%/*}/conf.d" "$data/postgresql.auto.conf" >"$state/watched"
-  if said=$(setting port "$own_file" 2>&1); then
+  printf '%s\n' "$settings_file" "${settings_file%/*}/pg_hba.conf" "${settings_file%/*}/conf.d" "$data/postgresql.auto.conf" >"$state/watched"
+  if capture setting port "$settings_file"; then
     forget fallback
     ! is_our_server || write_settings
     save_good_settings true
@@ -23,6 +29,7 @@ check_settings() {
 }
 
 have_files_changed() {
+  local file
   [ -e "$state/watched" ] || return 0
   while read -r file; do
     [ ! "$file" -nt "$state/since-settings" ] || return 0
@@ -46,12 +53,14 @@ save_good_settings() {
 
 # saved NAME: prints a value from find_start_error's query.
 saved() {
+  local value
   value=${said#*"<$1>"}
   printf '%s\n' "${value%%"</$1>"*}"
 }
 
 # Prints the mistakes that PostgreSQL notices only when it starts. Without a running server, a start risks nothing.
 find_start_error() {
+  local reserved
   cd "$data" && find_postmaster && [ -z "$silence" ] || return 0
   query 2 "SELECT format('<%s>%s</%1\$s>', name, value) FROM (
       SELECT * FROM (SELECT DISTINCT ON (s.name) s.name, CASE vartype WHEN 'string' THEN text ELSE lower(text) END
@@ -74,6 +83,7 @@ find_start_error() {
 }
 
 find_tls_error() {
+  local kind file
   for kind in cert key ca; do
     file=$(saved "ssl_${kind}_file")
     [ -z "$file" ] || as_user test -r "$file" || echo "ssl_${kind}_file $file cannot be read by $OCF_RESKEY_user"
@@ -86,6 +96,7 @@ find_tls_error() {
 }
 
 find_missing_library() {
+  local library file
   saved shared_preload_libraries | tr -d '"' | tr , '\n' | while read -r library; do
     case "$library" in
       '') continue ;;

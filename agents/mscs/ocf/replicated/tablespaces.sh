@@ -1,5 +1,9 @@
 # The tablespaces of a new copy. Like the data directory, each replaces the previous one only once the copy is complete.
 
+tablespaces=''
+# The one that each_tablespace is at.
+oid='' size_mb='' subdirectory='' location='' resolved='' inner='' staging='' link=''
+
 read_tablespaces() {
   ask_primary "SELECT oid, pg_tablespace_size(oid) / 1048576, 'PG_${major}_' || catalog_version_no, path
     FROM pg_tablespace, pg_tablespace_location(oid) AS path, pg_control_system() WHERE path LIKE '/%'" && tablespaces=$said
@@ -30,6 +34,7 @@ find_link() {
 }
 
 check_tablespace() {
+  local obstacle
   [ -z "$inner" ] || { reserve_room "${data%/*}" "$size_mb"; return; }
   obstacle="$me needs a new copy of the database, but its tablespace directory $location"
   as_user mkdir -p -m 700 "$location" && as_user test -w "$location" ||
@@ -54,6 +59,7 @@ stage_tablespace() {
 
 # The previous files must leave the tablespace's directory, where pg_rewind would remove them.
 install_tablespace() {
+  local previous destination
   if [ -n "$inner" ]; then
     previous=$kept$inner destination=$fresh$inner
     as_user rm -rf "$destination$subdirectory" && as_user mkdir -p "$destination" || return

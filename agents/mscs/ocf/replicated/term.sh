@@ -1,12 +1,21 @@
 # The witness's term, which decides the node that continues when the two lose contact (docs/internals/decisions/0024).
+# State files: answer since-poll since-revoked term
 
 arbiter=${OCF_RESKEY_CRM_meta_bulkhead_arbiter:-fencing}
 # The pair's certificate, its key and the CA certificate.
 witness_keys=/etc/corosync/bulkhead-witness.pem
 term_port=5404
 
+witness_address='' token_ms=3000 lease_ms=3000
+term='' term_state=none quorum=unsure
+# The witness's reply to the last request, and to this call's claim.
+reply='' claim_reply=''
+# The parts of a reply, and what the admin is shown.
+answer='' current_term='' witness=''
+
 # Sets $witness_address, $token_ms and $lease_ms.
 read_witness() {
+  local key value
   witness_address='' token_ms=3000
   while read -r key value; do
     case "$key" in host:) witness_address=$value ;; token:) token_ms=$value ;; esac
@@ -22,6 +31,7 @@ recall_term() {
 
 # ask_witness VERB: sets $reply to the term that it asked about, the answer, and the witness's current term.
 ask_witness() {
+  local witness_seconds
   read_witness
   # The answer and the renewer's pause of 1 s must fit into the lease. The next poll is due after 5 s.
   witness_seconds=$((lease_ms > 6000 ? 5 : lease_ms / 1000 - 1))
@@ -45,21 +55,24 @@ store_answer() {
 
 # use_answer REPLY: sets $answer and $current_term. An answer about another term says nothing about this one.
 use_answer() {
+  local asked
   read -r asked answer current_term _ <<END
 $1
 END
   [ "$asked" = "${term:--}" ] || answer=unknown
 }
 
-derive_term_facts() {
-  recall_term
-  fact_arbiter=$arbiter fact_term=$term_state fact_quorum=${quorum:-unsure}
-  case "${peer_term:--}" in -) fact_peer_term=none ;; "$term") fact_peer_term=same ;; *) fact_peer_term=other ;; esac
-  # A takeover asks again, whatever the last poll has found.
-  case "$1" in primary | promote) latest=$claim_reply ;; *) recall latest answer ;; esac
+# Uses the answer of the last poll.
+recall_answer() {
+  local latest
+  recall latest answer
   use_answer "$latest"
-  fact_witness=$answer
 }
+
+forget_answer() { forget answer since-poll; }
+forget_claim() { claim_reply=''; }
+forget_term() { forget term; }
+restart_quorum_wait() { forget since-revoked; }
 
 propose_term() {
   echo "$current_term proposed" >"$state/term"
@@ -79,12 +92,13 @@ claim_term() {
   claim_reply=$reply
   use_answer "$reply"
   log_event "claimed the witness's term: $answer"
-  [ "$answer" = won ] || forget answer since-poll
+  [ "$answer" = won ] || forget_answer
 }
 
 # Sets $quorum for a primary that waits for its replica. Corosync reports the old quorum until it has the witness's vote,
 # which takes less than five token timeouts.
 read_quorum() {
+  local members votes
   quorum=unsure
   read_witness
   has_lasted revoked $((token_ms / 2)) && members='[0-9]' || members=1
@@ -97,7 +111,6 @@ read_quorum() {
 explain_witness() {
   witness=''
   [ "$arbiter" = witness ] || return 0
-  recall latest answer
-  use_answer "$latest"
+  recall_answer
   case "$term_state:$answer" in agreed:open | agreed:won) witness=ready ;; *:silent) witness=silent ;; *) witness=waiting ;; esac
 }

@@ -5,13 +5,13 @@
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { appendFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { joinScript } from "../join-script.ts";
 import { shellProgram } from "./ocf-agent.ts";
 
 const versions = "/usr/lib/postgresql";
 const [version] = existsSync(versions) ? readdirSync(versions) : [];
 /** The variable names the programs of another version. */
 const programs = process.env["BULKHEAD_TEST_POSTGRES"] ?? `${versions}/${version}/bin`;
-const agent = join(import.meta.dirname, "../../ocf/replicated-postgresql");
 const watcher = join(import.meta.dirname, "rest-watcher-program.ts");
 
 export const canRunNodes: boolean =
@@ -67,6 +67,21 @@ case "$*" in
   *--query*) printf . >>"queries-$NODE"; [ ! -e split ] || only=$NODE; for file in "$name"@\${only:-*}; do [ -e "$file" ] || exit 78; echo "host=\\"\${file#*@}\\" value=\\"$(cat "$file")\\""; done ;;
 esac`;
 
+/** The joined agent, as it is shipped, except that an unset variable is an error and that background jobs log theirs. */
+function writeAgent(home: string): void {
+  const script = joinScript(join(import.meta.dirname, "../../ocf"), "replicated-postgresql")
+    .replace("\n", "\nset -u\n")
+    .replaceAll("</dev/null >/dev/null 2>&1 &", `</dev/null >/dev/null 2>>${home}/errors &`);
+  writeFileSync(`${home}/agent`, script, { mode: 0o755 });
+  writeFileSync(`${home}/errors`, "");
+}
+
+/** The error of a subshell doesn't always reach the exit code. These are the words of dash and of bash. */
+function rejectUnsetVariables(output: string): void {
+  const error = /.*: (parameter not set|unbound variable)$/m.exec(output)?.[0];
+  if (error !== undefined) throw new Error(error);
+}
+
 function nodeIn(home: string, number: number): ReplicatedNode {
   const [name, directory] = [`db-${number}`, `${home}/${number}`];
   // Both nodes see their own directory at the same path, which tablespaces need.
@@ -74,7 +89,7 @@ function nodeIn(home: string, number: number): ReplicatedNode {
   const env = {
     PATH: `${home}/bin:${programs}:/usr/sbin:/usr/bin:/sbin:/bin`,
     NODE: name,
-    AGENT: agent,
+    AGENT: `${home}/agent`,
     ATTRIBUTES: `${home}/attributes`,
     HA_RSCTMP: `${directory}/run`,
     OCF_RESOURCE_INSTANCE: "sql.db",
@@ -90,8 +105,12 @@ function nodeIn(home: string, number: number): ReplicatedNode {
   const mounts = `mount --bind ${home}/corosync /etc/corosync; mount --bind ${directory} /var/log`;
   let openLog = ":";
   return {
-    call: (action, more = {}) =>
-      sh(`${enter} sh -ec '${mounts}; ${openLog}; "$AGENT" ${action}; exit'`, { ...env, ...more }),
+    async call(action, more = {}) {
+      const command = `${enter} sh -ec '${mounts}; ${openLog}; "$AGENT" ${action}; exit'`;
+      const result = await sh(command, { ...env, ...more });
+      rejectUnsetVariables(`${result.output}\n${readFileSync(`${home}/errors`, "utf8")}`);
+      return result;
+    },
     startWatcher() {
       openLog = 'exec 7>>"$PCMK_logfile"';
       const command = `exec ${enter} sh -ec '${mounts}; exec "$@"' sh ${process.execPath} ${watcher} ${directory}`;
@@ -117,6 +136,7 @@ function nodeIn(home: string, number: number): ReplicatedNode {
 export async function replicatedNodes(): Promise<ReplicatedNodes> {
   const home = mkdtempSync("/var/tmp/bulkhead-pg-");
   const space = basename(home);
+  writeAgent(home);
   await shellProgram(home, "bin/attrd_updater", attributeProgram);
   // The worst case: in a split, both nodes believe that they have quorum.
   await shellProgram(home, "bin/corosync-quorumtool", "echo 'Nodes:  1'; echo 'Quorate:  Yes'");
