@@ -212,6 +212,16 @@ END`;
     expect(children()).not.toContain(shell);
   });
 
+  it("replaces a renewer that hangs, once the lease has run out", async () => {
+    const renewer = () => Number(readFileSync(`${nodes.home}/1/run/bulkhead-sql.db.d/renewer`, "utf8"));
+    const lease = async () => (await onPrimary("nft list set inet mscs_lease_sql.db live")).output;
+    const hung = renewer();
+    process.kill(hung, "SIGSTOP");
+    await soon(lease).not.toContain("ipv4 timeout");
+    await soon(lease).toContain("ipv4 timeout");
+    expect(renewer()).not.toBe(hung);
+  });
+
   it.each([0, "SIGSTOP", "SIGKILL"] as const)(
     "releases the commits for a replica that hangs, after signal %s to the watchers",
     async (signal) => {

@@ -1,6 +1,6 @@
 # Silences the addresses of a primary that may have been replaced (docs/internals/decisions/0024). A process of its own
 # renews the lease, because Pacemaker runs no checks in maintenance mode.
-# State files: lease-error lease-pipe-in lease-pipe-out lease-pipe-silent lease-timed lease.lock leased renewer
+# State files: lease-due lease-error lease-pipe-in lease-pipe-out lease-pipe-silent lease-timed lease.lock leased renewer
 
 leased=${OCF_RESKEY_CRM_meta_bulkhead_leased:-}
 lease_table=mscs_lease_$instance
@@ -12,8 +12,12 @@ keep_lease() {
   [ -n "$leased" ] || return 0
   recall running_for leased
   [ "$running_for" = "$leased" ] || end_lease
+  # A renewer that runs can still hang. If only the witness keeps it from renewing, a new one does no harm.
+  [ ! -e "$state/leased" ] || is_renewal_on_time || kill_renewer
   {
     flock -n 9 || return 0
+    read_witness
+    expect_renewal
     echo "$leased" >"$state/leased"
     # Unlike sh, bash can wait without starting a program.
     setsid bash --posix "$0" lease </dev/null >/dev/null 2>&1 &
@@ -21,19 +25,30 @@ keep_lease() {
   } 9>"$state/lease.lock"
 }
 
-end_lease() {
+# The next renewal is late once the lease has been out for a second. The time only grows, so the file is overwritten in place,
+# and a check never finds it empty.
+expect_renewal() {
+  read_clock
+  echo $((now + lease_ms / 10 + 100)) 1<>"$state/lease-due"
+}
+
+# It doesn't wait for a process that a stalled disk holds.
+kill_renewer() {
   local renewer
+  flock -n "$state/lease.lock" true && return
+  recall renewer renewer && kill -KILL "-$renewer" "$renewer" 2>/dev/null
+  flock -w 1 "$state/lease.lock" true
+}
+
+end_lease() {
   [ -e "$state/leased" ] || return 0
-  until flock -n "$state/lease.lock" true; do
-    recall renewer renewer && kill -KILL "-$renewer" "$renewer" 2>/dev/null
-    sleep 0.01
-  done
+  until kill_renewer; do sleep 0.01; done
   remove_lease
 }
 
 remove_lease() {
   delete_lease_tables "$lease_table"
-  forget leased lease-error
+  forget leased lease-due lease-error
 }
 
 # The renewer's loop. After a demotion it lets the lease expire, and stays until the addresses have left.
@@ -97,6 +112,7 @@ has_streaming_replica() {
 renew_lease() {
   local output_of_nft
   if renew_in_nft_shell || nft "$renewal" 2>/dev/null || output_of_nft=$({ lease_rules; echo "$renewal"; } | nft -f - 2>&1); then
+    expect_renewal
     forget lease-error
   else
     echo "$output_of_nft" | sed 's/.*Error: //; q' >"$state/lease-error"

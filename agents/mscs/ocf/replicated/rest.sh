@@ -43,7 +43,13 @@ is_postmaster_idle() {
 is_lease_kept() {
   local renewer
   [ -e "$state/leased" ] || return 0
-  recall renewer renewer && [ -e "/proc/$renewer/cwd" ] && [ ! -e "$state/lease-error" ]
+  recall renewer renewer && [ -e "/proc/$renewer/cwd" ] && is_renewal_on_time && [ ! -e "$state/lease-error" ]
+}
+
+is_renewal_on_time() {
+  local due
+  read_clock
+  recall due lease-due && [ "$now" -lt "$due" ]
 }
 
 # The last full check may have left a poll running.
