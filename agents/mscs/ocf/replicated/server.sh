@@ -167,6 +167,8 @@ end_read_only_sessions() {
 stop_server() {
   local address service=''
   if [ "$role" = primary ]; then
+    # If this fails, the node may need a new copy, but it must stop all the same.
+    [ "$standing:$server" != shared:writable ] || [ -n "$disk_fault" ] || write_settings
     [ "$server" != writable ] || [ -e "$state/since-silent" ] || [ -n "$disk_fault" ] || checkpoint 2>/dev/null
     [ "$server" != writable ] || [ -n "$disk_fault" ] || await_pause
     for address in $own_addresses; do hold_if_closed "$address"; done

@@ -3,7 +3,8 @@
 
 # A standby needs at least the primary's values. They are in the order of pg_controldata.
 limit_names='max_connections max_worker_processes max_wal_senders max_prepared_transactions max_locks_per_transaction'
-awaited_name='' raised=''
+min_kept_mb=128
+awaited_name='' raised='' kept_mb=$min_kept_mb
 
 # setting NAME [FILE]: prints the value that a start would use. It needs no running server.
 setting() {
@@ -22,11 +23,23 @@ name_awaited() {
   [ "$OCF_RESKEY_strict" != yes ] || : "${awaited_name:=bulkhead_none}"
 }
 
+# choose_kept_wal SLOT-LIMIT: if the peer may have been promoted, a rewind needs this node's WAL back to the last checkpoint
+# that both have. Any later checkpoint would recycle it.
+choose_kept_wal() {
+  case "$standing:$role:$action:${offer#*:}" in
+    # Its WAL no longer grows, so it can keep all of it.
+    shared:standby:* | shared:*:demote:* | shared:*:stop:*) kept_mb=1048576 ;;
+    shared:primary:*:revoked) kept_mb=$(($1 > min_kept_mb ? $1 : min_kept_mb)) ;;
+    *) kept_mb=$min_kept_mb ;;
+  esac
+}
+
 # Reloads the server if the settings have changed. They are in memory, so they can be changed on a full disk.
 write_settings() {
   local slot_limit included upstream written
   name_awaited
   recall slot_limit slot-limit
+  choose_kept_wal "${slot_limit:-0}"
   included=$settings_file
   [ ! -e "$state/fallback" ] || included=$state/last-good.conf
   upstream=
@@ -35,10 +48,10 @@ write_settings() {
     upstream="$connection application_name=bulkhead_$session options=--wal_sender_timeout=5s"
   fi
   recall written written
-  [ "$written" != "$awaited_name|$slot_limit|$included|$upstream" ] || return 0
+  [ "$written" != "$awaited_name|$slot_limit|$included|$upstream|$kept_mb" ] || return 0
   settings_text "$included" "$upstream" "$slot_limit" >"$state/postgresql.new" && chmod 644 "$state/postgresql.new" &&
     mv "$state/postgresql.new" "$state/postgresql.conf" || fail "Cannot write to $state" || return
-  printf '%s\n' "$awaited_name|$slot_limit|$included|$upstream" >"$state/written"
+  printf '%s\n' "$awaited_name|$slot_limit|$included|$upstream|$kept_mb" >"$state/written"
   reload_server
 }
 
@@ -55,7 +68,7 @@ settings_text() {
   [ "$major" -lt 17 ] || echo "synchronized_standby_slots = '${sync:+$slot}'"
   # The last three are for a server that version 0.3.0 has started.
   cat <<END
-wal_keep_size = 128MB
+wal_keep_size = ${kept_mb}MB
 max_slot_wal_keep_size = ${slot_limit:-1024}MB
 wal_retrieve_retry_interval = 500ms
 include $(quoted "$included")
