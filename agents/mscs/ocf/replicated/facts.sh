@@ -1,7 +1,7 @@
 # Observes the node, and reduces that to the facts in packages/core/src/mscs/replication/facts.ts.
 
 fact_role='' fact_standing='' fact_content='' fact_mode='' fact_request='' fact_waited='' fact_history=''
-fact_record='' fact_membership='' fact_lineage=''
+fact_record='' fact_membership='' fact_lineage='' fact_peer_wal=''
 fact_peer='' fact_peer_role='' fact_peer_content='' fact_peer_ready='' fact_peer_node=''
 fact_server='' fact_startable='' fact_clean='' fact_launch='' fact_wal_end=''
 fact_session='' fact_peer_offer='' fact_grant=''
@@ -31,6 +31,7 @@ derive_facts() {
   derive_wait "$1" "$2"
   derive_term_facts "$1"
   derive_record_facts
+  derive_peer_wal
   derive_replica_facts
   derive_primary_facts
 }
@@ -92,6 +93,24 @@ derive_record_facts() {
   [ "$peer_token" = "$token" ] || case "$standing:$peer_standing" in
     *:forced) fact_lineage=superseded ;;
     forced:*) fact_lineage=supersedes ;;
+  esac
+}
+
+derive_peer_wal() {
+  local timelines bytes
+  fact_peer_wal=unknown
+  case "$last_record/$peer_last_record/$peer_role" in
+    *:*/-/standby) case "$peer_standing" in replica | shared) fact_peer_wal=pending ;; esac ;;
+    *:*/*:*/*)
+      timelines=$((${peer_last_record%:*} - ${last_record%:*})) bytes=$((${peer_last_record#*:} - ${last_record#*:}))
+      case "$timelines:$bytes" in
+        0:0) fact_peer_wal=same ;;
+        0:-*) fact_peer_wal=shorter ;;
+        0:*) fact_peer_wal=longer ;;
+        -*) fact_peer_wal=earlier_timeline ;;
+        *) fact_peer_wal=later_timeline ;;
+      esac
+      ;;
   esac
 }
 

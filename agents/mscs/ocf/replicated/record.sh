@@ -3,14 +3,14 @@
 
 record_attribute="bulkhead-record-$instance"
 # Fields are only ever appended. A record without a version has version 1.
-protocol_version=3
+protocol_version=4
 
 # This node's record, as Pacemaker has it and as it should be, and the parts of it that are kept here.
 published='' record=''
 session='' offer='' ready='' replay='' replica_lag='' replica_lag_seconds=''
 # The parts of the peer's record, and what Pacemaker says about its node.
 peer_standing='' peer_token='' peer_session='' peer_offer='' peer_role='' peer_ready='' peer_content='' peer_major=''
-peer_lag='' peer_lag_seconds='' peer_replay='' peer_term='' peer_node=lost
+peer_lag='' peer_lag_seconds='' peer_replay='' peer_term='' peer_last_record='' peer_node=lost
 
 # record_of NODE RECORDS: sets $record.
 record_of() {
@@ -30,9 +30,11 @@ read_records() {
   # 78 or 105, depending on Pacemaker's version: no node has the attribute.
   case $? in 0 | 78 | 105) missing=absent ;; *) missing=unknown ;; esac
   record_of "$peer" "$records"
-  read -r peer_standing peer_token peer_session peer_offer peer_role peer_ready peer_content peer_major peer_lag peer_lag_seconds _ peer_replay peer_term _ <<END
+  read -r peer_standing peer_token peer_session peer_offer peer_role peer_ready peer_content peer_major peer_lag peer_lag_seconds _ peer_replay peer_term peer_last_record _ <<END
 ${record:-$missing}
 END
+  # Only numbers may reach the arithmetic that compares it.
+  case "$peer_last_record" in -) ;; *[!0-9:]* | :* | *: | *:*:*) peer_last_record=unknown ;; esac
   record_of "$me" "$records"
   published=$record
   [ -n "$published" ] || [ "$missing" = unknown ] || forget_shown
@@ -78,8 +80,9 @@ compose_record() {
   # The winner of a term revokes its offer until the replica has a new session.
   case "$standing:$token" in sole:-) stated=- ;; sole:*) stated=$token:revoked ;; *) stated=${offer:--} ;; esac
   recall_term
+  recall_last_record
   record="$standing $token ${session:--} $stated $role ${ready:-no} $content ${major:--}"
-  record="$record ${replica_lag:-0} ${replica_lag_seconds:-0} $protocol_version ${replay:-free} ${term:--}"
+  record="$record ${replica_lag:-0} ${replica_lag_seconds:-0} $protocol_version ${replay:-free} ${term:--} ${last_record:--}"
 }
 
 publish() {
@@ -88,7 +91,7 @@ publish() {
   if timeout 5 attrd_updater --private --name "$record_attribute" --update "$record" >/dev/null 2>&1; then
     published=$record
   else
-    peer_standing=unknown peer_session='' peer_offer='' peer_role='' peer_content='' peer_term=''
+    peer_standing=unknown peer_session='' peer_offer='' peer_role='' peer_content='' peer_term='' peer_last_record=''
   fi
 }
 
@@ -118,6 +121,8 @@ note_position() {
 }
 
 take_grant() {
+  # It may have received more since it looked.
+  [ -z "$last_record" ] || note_last_record
   ignore_archive
   echo "${peer_offer#*:}" >"$state/grant"
 }

@@ -105,6 +105,17 @@ explain_unstartable() {
 
 # Sets $need if only an admin can give this node the right to be promoted.
 explain_wait() {
+  local restored="for example because it was restored from a snapshot"
+  case "$fact_right:$standing:$peer_standing:$fact_peer_wal" in
+    set_back:* | no:replica:replica:later_timeline | no:replica:replica:longer)
+      need="$me has older data than $peer, $restored. It waits for $peer to take over."
+      return
+      ;;
+    no:shared:sole:earlier_timeline | no:shared:shared:earlier_timeline | no:replica:replica:earlier_timeline | no:replica:replica:shorter)
+      offer_promotion "$peer has older data than $me, $restored. To continue with the data on $me"
+      return
+      ;;
+  esac
   case "$fact_right:$standing:$peer_standing" in
     diverged:*) need="Both nodes have accepted commits that the other lacks. Choose one with: bulkhead mscs promote $target --to NODE. The other's data is kept." ;;
     no:none:none) explain_first_start ;;
@@ -143,6 +154,7 @@ explain_missing_data() {
 # Prints what a forced promotion would lose, or nothing if this node has no data to promote.
 describe_loss() {
   [ -z "$unusable" ] || return 0
+  [ "$fact_right" != set_back ] || { echo "$me has older data than $peer. Every commit that only $peer has is lost."; return; }
   case "$standing:$content" in
     none:data | none:standby) echo "The database on $peer is replaced by a copy of the one on $me." ;;
     none:* | damaged:*) ;;

@@ -26,7 +26,7 @@ take_request() {
     recopy:* | promote:primary) ;;
     promote:*)
       carry_out_rules answer
-      case "$fact_right" in no | diverged) [ -z "$(describe_loss)" ] || : >"$state/chosen" ;; esac
+      case "$fact_right" in no | diverged | set_back) [ -z "$(describe_loss)" ] || : >"$state/chosen" ;; esac
       forget since-chosen
       ;;
   esac

@@ -40,6 +40,7 @@ become_primary() {
   end_restore
   # With this file, whoever starts the server next gets a read-only one.
   create_file standby.signal || return
+  forget_last_record
   set_role primary
   has_lasted role 0
   log_event "promoted"

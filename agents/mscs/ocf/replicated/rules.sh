@@ -23,6 +23,8 @@ rules_right() {
   case "$fact_peer" in unknown) decision='not_now'; return ;; esac
   case "$fact_request" in promote | restore | claimed) decision='yes'; return ;; esac
   case "$fact_standing:$fact_peer" in sole:sole | sole:forced | forced:sole | forced:forced) decision='diverged'; return ;; esac
+  case "$fact_standing:$fact_lineage:$fact_peer:$fact_peer_wal" in sole:same:replica:longer | forced:same:replica:longer | shared:same:replica:longer) decision='set_back'; return ;; esac
+  case "$fact_standing:$fact_lineage:$fact_peer:$fact_peer_wal" in sole:same:replica:later_timeline | sole:same:shared:later_timeline | forced:same:replica:later_timeline | forced:same:shared:later_timeline | shared:same:replica:later_timeline | shared:same:shared:later_timeline) decision='set_back'; return ;; esac
   case "$fact_standing:$fact_peer:$fact_peer_node" in sole:absent:online | forced:absent:online) decision='not_now'; return ;; esac
   case "$fact_standing" in sole | forced) decision='yes'; return ;; esac
   case "$fact_standing:$fact_peer_grant" in shared:released) decision='yes'; return ;; esac
@@ -130,7 +132,8 @@ rules_promote() {
   case "$fact_right:$fact_record" in after_revoking:outdated | after_revoking:missing) decision='publish'; return ;; esac
   case "$fact_right" in after_claiming) decision='claim_term'; return ;; esac
   case "$fact_right:$fact_waited" in after_revoking:briefly | not_now:briefly | no:briefly) decision='wait_a_moment'; return ;; esac
-  case "$fact_right" in after_revoking | not_now | no | diverged) decision='refused'; return ;; esac
+  case "$fact_right" in after_revoking | not_now | no | diverged | set_back) decision='refused'; return ;; esac
+  case "$fact_standing:$fact_peer_wal:$fact_waited" in sole:pending:briefly | forced:pending:briefly | shared:pending:briefly) decision='wait_a_moment'; return ;; esac
   case "$fact_launch" in outdated) decision='stop_server'; return ;; esac
   case "$fact_server" in foreign | hung) decision='stop_server'; return ;; esac
   case "$fact_server:$fact_standing" in stopped:replica) decision='start_standby'; return ;; esac

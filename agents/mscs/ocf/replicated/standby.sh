@@ -17,6 +17,7 @@ check_standby() {
   # The job changes the standing, and may stop the server at any moment.
   ! is_job_running || is_rejoining=yes
   read_standing
+  answer_last_record
   carry_out_rules answer
   if [ -n "$is_rejoining" ]; then
     ! is_our_server || read_standby_status || note_silence $?
@@ -192,6 +193,12 @@ await_primary() {
       set_need "$missed_target"
       [ -n "$eligible" ] || [ -z "$silence" ] || is_restoring || ! has_been_silent 1000 ||
         set_need "PostgreSQL on $me does not accept connections yet: $silence"
+      ;;
+    set_back)
+      # After this timer, the node offers its place to the replica.
+      has_lasted standby 0
+      explain_wait
+      explain_loss
       ;;
     *)
       forget since-standby

@@ -27,6 +27,10 @@ export interface ReplicatedNode {
   /** Runs a script as postgres in the node's directory, and resolves with its output. */
   admin(script: string): Promise<string>;
   attribute(name: string): string;
+  /** Its promotion score; empty if it has none. */
+  score(): string;
+  /** Kills its processes, and removes what a reboot would. */
+  losePower(): Promise<void>;
   /** Sets a parameter of the resource for all later calls. */
   configure(name: string, value: string): void;
   /** Leaves the request of an admin's command for the next check. */
@@ -104,6 +108,10 @@ function nodeIn(home: string, number: number): ReplicatedNode {
   };
   const mounts = `mount --bind ${home}/corosync /etc/corosync; mount --bind ${directory} /var/log`;
   let openLog = ":";
+  const attribute = (title: string): string => {
+    const file = `${env.ATTRIBUTES}/${title}-sql.db@${name}`;
+    return existsSync(file) ? readFileSync(file, "utf8").trim() : "";
+  };
   return {
     async call(action, more = {}) {
       const command = `${enter} sh -ec '${mounts}; ${openLog}; "$AGENT" ${action}; exit'`;
@@ -126,9 +134,15 @@ function nodeIn(home: string, number: number): ReplicatedNode {
       writeFileSync(`${env.ATTRIBUTES}/bulkhead-request-sql.db@${name}`, verb);
       appendFileSync(env.PCMK_logfile, `${verb}\n`);
     },
-    attribute(kind) {
-      const file = `${env.ATTRIBUTES}/bulkhead-${kind}-sql.db@${name}`;
-      return existsSync(file) ? readFileSync(file, "utf8").trim() : "";
+    attribute: (kind) => attribute(`bulkhead-${kind}`),
+    score: () => attribute("master"),
+    async losePower() {
+      const processes = `ip netns pids ${basename(home)}-${number}`;
+      const { code, output } = await sh(`for round in $(seq 500); do
+          pids=$(${processes}); [ -n "$pids" ] || break; kill -KILL $pids 2>/dev/null || :; sleep 0.02
+        done
+        [ -z "$pids" ]; rm -rf ${env.HA_RSCTMP} ${env.ATTRIBUTES}/*@${name}`);
+      if (code !== 0) throw new Error(output);
     },
   };
 }

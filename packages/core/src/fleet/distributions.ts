@@ -152,7 +152,8 @@ const redhat: Distribution = {
     fencing: "sbd fence-agents-ipmilan fence-agents-vmware-rest fence-agents-virsh ipmitool",
     ethtool: "ethtool",
     nftables: "nftables",
-    postgresql: "postgresql-server",
+    // The second has pg_waldump.
+    postgresql: "postgresql-server postgresql-contrib",
   },
   units: { chrony: "chronyd", samba: "smb" },
   qnetdOptions: "/etc/sysconfig/corosync-qnetd",

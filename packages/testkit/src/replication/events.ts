@@ -16,6 +16,8 @@ export interface Setup {
   isStrict?: true;
   /** An admin may promote a node by force while the other one is off. */
   mayForce?: true;
+  /** A snapshot may set the last primary back while it is off. */
+  mayRestore?: true;
 }
 
 /** `witness`: it needs the witness's answer. `return`: a lost node comes back. Recovery must not depend on a `fault`. */
@@ -32,6 +34,8 @@ export interface NodeEvent {
 export interface Surroundings {
   isPeerOff: boolean;
   isPeerForced: boolean;
+  /** False unless a snapshot may be restored. */
+  isPeerReplica: boolean;
   isPeerMember: boolean;
   isPeerPromoted: boolean;
   isPeerWritable: boolean;
@@ -56,6 +60,7 @@ function passingFaults({
     peerSession: "none",
     peerOffer: "none",
     peerTerm: "none",
+    peerWal: "unknown",
     peerNode: "lost",
     awaited: awaited === "peer" ? "gone" : awaited,
   } as const;
@@ -192,6 +197,12 @@ export function nodeEvents(rules: Rules, setup: Setup): (node: SimNode, around: 
 
   return (node, around) => {
     const events = witnessEvents(node);
+    if (
+      node.status === "off" &&
+      around.isPeerReplica &&
+      (node.standing === "sole" || node.standing === "shared")
+    )
+      events.push(fault("is restored from a snapshot", { isSetBack: true }));
     if (node.status === "off") return events;
     events.push(fault("loses power", poweredOff(node)));
     if (isRunning(node)) events.push(fault("has a server crash", { server: "crashed", inForce: 0 }));

@@ -10,7 +10,7 @@ function expectNoViolation(setup: Setup) {
   expect(states).toBeGreaterThan(100_000);
 }
 
-it.each<Setup>([{ arbiter: "fencing" }, { arbiter: "witness" }])(
+it.each<Setup>([{ arbiter: "fencing", mayRestore: true }, { arbiter: "witness" }])(
   "never has two primaries, loses no commit, and resumes writes, in every reachable state with %j",
   expectNoViolation,
 );
@@ -20,6 +20,7 @@ it.each<Setup>([
   { arbiter: "witness", isStrict: true },
   { arbiter: "fencing", mayForce: true },
   { arbiter: "witness", mayForce: true },
+  { arbiter: "witness", mayRestore: true },
 ])("does the same with %j", { tags: "long" }, expectNoViolation);
 
 const tables = Object.entries<readonly Rule<string>[]>(rules);
@@ -58,6 +59,7 @@ weakened.push(
 
 it.each(weakened)("finds a violation without %s", { tags: "long" }, (_, changed) => {
   const violation =
-    explore(changed, { arbiter: "fencing" }).violation ?? explore(changed, { arbiter: "witness" }).violation;
+    explore(changed, { arbiter: "fencing", mayRestore: true }).violation ??
+    explore(changed, { arbiter: "witness" }).violation;
   expect(["two primaries", "a lost commit"]).toContain(violation);
 });

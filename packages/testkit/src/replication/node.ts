@@ -34,6 +34,8 @@ export interface SimNode {
   sharedWith: Session;
   descendsFromForced: boolean;
   hasAllCommits: boolean;
+  /** A snapshot has replaced its data, and its replica has commits that it lacks. */
+  isSetBack: boolean;
   server: "clean" | "crashed" | "readonly" | "writable";
   /** The session that commits really wait for. It follows `awaited` at the next reload. */
   inForce: Session;
@@ -54,7 +56,14 @@ export interface SimNode {
   hasWon: boolean;
 }
 
-type Lasting = "standing" | "sharedWith" | "descendsFromForced" | "hasAllCommits" | "server" | "openTerm";
+type Lasting =
+  | "standing"
+  | "sharedWith"
+  | "descendsFromForced"
+  | "hasAllCommits"
+  | "isSetBack"
+  | "server"
+  | "openTerm";
 
 /** Only the data directory and the witness survive. */
 export function poweredOff(disk: Pick<SimNode, Lasting>): SimNode {
@@ -67,6 +76,7 @@ export function poweredOff(disk: Pick<SimNode, Lasting>): SimNode {
     sharedWith: disk.sharedWith,
     descendsFromForced: disk.descendsFromForced,
     hasAllCommits: disk.hasAllCommits,
+    isSetBack: disk.isSetBack,
     server: disk.server === "clean" ? "clean" : "crashed",
     inForce: 0,
     role: "standby",
@@ -138,6 +148,7 @@ export function observe(node: SimNode, arbiter: Observations["arbiter"]): Observ
     peerReady: "no",
     peerNode: "online",
     lineage: lineageOf(node),
+    peerWal: node.isSetBack && seen?.standing === "replica" ? "longer" : "unknown",
     server: !isRunning(node) ? "stopped" : server === "writable" ? "writable" : "readonly",
     startable: "yes",
     clean: server === "clean" ? "yes" : "no",
@@ -168,9 +179,21 @@ const noTerm = { term: 0, isTermAgreed: false, hasWon: false } as const;
 
 function marked(standing: Standing, sharedWith = 0): Partial<SimNode> {
   // The worst case: a node that begins to follow lacks commits.
-  const commits = isFollower(standing) && { hasAllCommits: false };
+  const commits = isFollower(standing) && { hasAllCommits: false, isSetBack: false };
   return { standing, sharedWith, descendsFromForced: false, offer: "none", ...noTerm, ...commits };
 }
+
+/** Only a peer that the node reaches can show that it was set back, so the loss counts only then. */
+const served = (
+  { hasAllCommits, awaited }: SimNode,
+  { launch, peerWal }: Observations,
+): Partial<SimNode> => ({
+  server: "writable",
+  isPromoted: true,
+  inForce: awaited,
+  hasAllCommits: hasAllCommits && launch === "current" && peerWal !== "longer",
+  isSetBack: false,
+});
 
 const released = { awaited: 0, barrier: "none" } as const;
 const steppedDown = ({ role }: SimNode): Partial<SimNode>[] => [
@@ -204,20 +227,15 @@ export const effects: Record<
   mark_sole: () => [marked("sole")],
   mark_winner: ({ sharedWith }) => [marked("sole", sharedWith)],
   // The admin has accepted the loss of every commit that it lacks.
-  mark_forced: () => [{ ...marked("forced"), descendsFromForced: true, hasAllCommits: true }],
+  mark_forced: () => [
+    { ...marked("forced"), descendsFromForced: true, hasAllCommits: true, isSetBack: false },
+  ],
   mark_shared: ({ seen }) => [marked("shared", seen?.session)],
   mark_replica: () => [marked("replica")],
   mark_stale: () => [marked("stale")],
   start_standby: () => [{ server: "readonly" }],
-  start_primary: ({ awaited }) => [{ server: "writable", isPromoted: true, inForce: awaited }],
-  promote_server: ({ hasAllCommits, awaited }, _, { launch }) => [
-    {
-      server: "writable",
-      isPromoted: true,
-      inForce: awaited,
-      hasAllCommits: hasAllCommits && launch === "current",
-    },
-  ],
+  start_primary: (node, _, facts) => [served(node, facts)],
+  promote_server: (node, _, facts) => [served(node, facts)],
   stop_server: ({ server }) => [{ server: server === "writable" ? "clean" : "crashed", inForce: 0 }],
   become_primary: () => [{ role: "primary" }],
   become_standby: steppedDown,

@@ -48,6 +48,7 @@ export function pairSimulation(rules: Rules, setup: Setup): PairSimulation {
   };
   const ownEvents = cached(
     (around: Surroundings) =>
+      +around.isPeerReplica * 64 +
       +around.isPeerForced * 32 +
       +around.isPeerOff * 16 +
       +around.isPeerMember * 8 +
@@ -80,6 +81,7 @@ export function pairSimulation(rules: Rules, setup: Setup): PairSimulation {
         sharedWith: 0,
         descendsFromForced: false,
         hasAllCommits,
+        isSetBack: false,
         server: "clean",
         openTerm: 0,
       }),
@@ -101,6 +103,7 @@ export function pairSimulation(rules: Rules, setup: Setup): PairSimulation {
     };
     const around: Surroundings = {
       isPeerOff: other.status === "off",
+      isPeerReplica: setup.mayRestore === true && other.standing === "replica",
       isPeerForced: other.standing === "forced",
       isPeerMember: isMember(other),
       isPeerPromoted: isMember(other) && other.isPromoted,

@@ -40,6 +40,11 @@ export interface Observations {
   peerNode: "online" | "off" | "lost";
   /** Whether one node's data is from before a forced promotion of the other. */
   lineage: "same" | "superseded" | "supersedes";
+  /**
+   * The peer's last WAL record, against this node's. `longer` and `shorter` are on the same timeline. `pending`: the peer looks in its next
+   * check. `unknown`: a node has not looked, or cannot.
+   */
+  peerWal: "unknown" | "pending" | "later_timeline" | "longer" | "same" | "shorter" | "earlier_timeline";
 
   /** `foreign`: the pair did not start it. `busy`: the rejoin job controls it. */
   server: "stopped" | "exited" | "foreign" | "busy" | "hung" | "recovering" | "readonly" | "writable";
@@ -89,7 +94,7 @@ export interface Observations {
 /** The observations, and the conclusions that promotion.ts draws from them. */
 export interface Facts extends Observations {
   peerGrant: "possible" | "released" | "lapsed";
-  right: "yes" | "after_revoking" | "after_claiming" | "not_now" | "diverged" | "no";
+  right: "yes" | "after_revoking" | "after_claiming" | "not_now" | "diverged" | "set_back" | "no";
 }
 
 export type Conditions = { readonly [Name in keyof Facts]?: Facts[Name] | readonly Facts[Name][] };

@@ -1,7 +1,8 @@
 /** When a node of replicated PostgreSQL may be promoted, and when it knows that its peer cannot be. */
-import { alone, type Conditions, type Facts, follower, type Rule, winnable } from "./facts.ts";
+import { alone, type Conditions, type Facts, follower, holder, type Rule, winnable } from "./facts.ts";
 
 const granted: Conditions = { standing: "replica", grant: "valid" };
+const lastPrimary: Conditions = { standing: holder, lineage: "same" };
 
 export const right: readonly Rule<Facts["right"]>[] = [
   { when: { peerRole: "primary" }, isSafeguard: true, result: "not_now" },
@@ -10,6 +11,9 @@ export const right: readonly Rule<Facts["right"]>[] = [
   { when: { request: ["promote", "restore", "claimed"] }, result: "yes" },
 
   { when: { standing: alone, peer: alone }, result: "diverged" },
+  // A replica has only what its primary has flushed. A former primary can have more, which it never acknowledged.
+  { when: { ...lastPrimary, peer: "replica", peerWal: "longer" }, isSafeguard: true, result: "set_back" },
+  { when: { ...lastPrimary, peer: ["replica", "shared"], peerWal: "later_timeline" }, result: "set_back" },
   // A peer that has just joined is about to publish its record.
   { when: { standing: alone, peer: "absent", peerNode: "online" }, result: "not_now" },
   { when: {}, onlyIf: { standing: alone }, result: "yes" },

@@ -170,7 +170,7 @@ const standby: Table = [
   { when: { ...canStart, standing: holder, clean: "no" }, result: "start_standby" },
   { when: { ...canStart, standing: holder, peerRole: "primary" }, result: "start_standby" },
 
-  // If Pacemaker does not promote this node, for example because its address fails here, the peer can take over.
+  // If Pacemaker does not promote this node, for example because its address fails or its data was set back, the peer can take over.
   { when: { ...passedOver, ...newReplica }, result: "mark_shared" },
   { when: { ...passedOver, peerSession: "shared", offer: "none" }, result: "offer_wal_end" },
   {
@@ -202,7 +202,13 @@ const promote: Table = [
   { when: { right: "after_revoking", record: ["outdated", "missing"] }, result: "publish" },
   { when: { right: "after_claiming" }, isSafeguard: true, result: "claim_term" },
   { when: { right: ["after_revoking", "not_now", "no"], waited: "briefly" }, result: "wait_a_moment" },
-  { when: { right: ["after_revoking", "not_now", "no", "diverged"] }, isSafeguard: true, result: "refused" },
+  {
+    when: { right: ["after_revoking", "not_now", "no", "diverged", "set_back"] },
+    isSafeguard: true,
+    result: "refused",
+  },
+  // A peer that never answers is as good as unreachable, and must not keep the database down.
+  { when: { standing: holder, peerWal: "pending", waited: "briefly" }, result: "wait_a_moment" },
 
   // A promotion would discard the WAL after a recovery target.
   { when: { launch: "outdated" }, isSafeguard: true, result: "stop_server" },

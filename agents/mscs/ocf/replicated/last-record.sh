@@ -1,0 +1,54 @@
+# Finds the last record in this node's WAL. A snapshot or a lying disk sets the standing back together with the data, so only
+# the peer's WAL can show that commits are missing (docs/internals/decisions/0021).
+# State files: last-record
+
+# TIMELINE:POSITION, `unknown` if the WAL cannot be read, or empty if the node has not looked.
+last_record=''
+
+recall_last_record() { recall last_record last-record; }
+forget_last_record() { forget last-record; }
+
+# Beside a primary, the position would be outdated at once.
+note_last_record() {
+  local found
+  [ "$peer_role" != primary ] && [ -z "$unusable$disk_fault" ] && { is_holder || [ "$standing" = replica ]; } ||
+    { forget_last_record; return 0; }
+  found=$(find_last_record 2>/dev/null)
+  [ -n "$found" ] || log_event "cannot compare the WAL with that of $peer: $programs/pg_waldump is missing, or finds no record"
+  echo "${found:-unknown}" >"$state/last-record"
+}
+
+# A node that has been running all along looks only if its peer has, so that failovers and moves take no longer.
+answer_last_record() {
+  case "$peer_role:$peer_last_record" in
+    primary:*) forget_last_record ;;
+    *:*:*) [ -s "$state/last-record" ] || note_last_record ;;
+  esac
+}
+
+find_last_record() {
+  local segments segment prefix position
+  [ -x "$programs/pg_waldump" ] && cd "$data/pg_wal" || return
+  segments=$(printf '%s\n' * | grep -xE '[0-9A-F]{24}')
+  for segment in $(newest_first "$segments"); do
+    prefix=${segment%????????????????}
+    # The last record can end in the next segment.
+    # shellcheck disable=SC2046
+    position=$(as_user timeout 10 "$programs/pg_waldump" $(echo "$segments" | grep -A 1 -x "$segment" | grep "^$prefix") |
+      grep -a '^rmgr: ' | tail -n 1)
+    [ -n "$position" ] || continue
+    position=${position#* lsn: }
+    position=${position%%,*}
+    echo "$((0x$prefix)):$(((0x${position%/*} << 32) + 0x${position#*/}))"
+    return
+  done
+}
+
+# newest_first SEGMENTS: a recycled segment has a name in the future, but its first page still has its old address.
+newest_first() {
+  local segment address
+  echo "$1" | xargs head -q -c 16 | od -A n -v -t x8 -w16 | for segment in $1; do
+    read -r _ address
+    printf '%.8s%s %s\n' "$segment" "$address" "$segment"
+  done | LC_ALL=C sort -r | cut -d ' ' -f 2
+}
