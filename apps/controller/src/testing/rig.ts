@@ -37,6 +37,8 @@ export interface Rig {
   /** Plans, applies, and waits for the deployment to finish. */
   deploy(yaml: string): Promise<DeploymentView>;
   ended(deploymentId: string): Promise<DeploymentView>;
+  /** Called whenever `deploy` or `ended` finds the deployment still running. */
+  whileDeploying?: (deploymentId: string) => Promise<void>;
 }
 
 export type Outputs = inferRouterOutputs<AppRouter>;
@@ -129,6 +131,7 @@ async function deploy(rig: Rig, yaml: string): Promise<DeploymentView> {
 function ended(rig: Rig, id: string): Promise<DeploymentView> {
   const look = async () => {
     const { data } = await rig.query<DeploymentView>("deployments.get", { id });
+    if (data.state === "running") await rig.whileDeploying?.(id);
     must(data.state !== "running", `deployment ended: ${data.why}`);
     return data;
   };

@@ -8,9 +8,12 @@ import { fleetYaml, mailNodes, twoPairsYaml, withPowerWait } from "../../testing
 import { must } from "../../testing/rig.ts";
 import { wlbsStatus } from "../../testing/statuses.ts";
 import { eventually, startStory } from "../../testing/story.ts";
+import { skipWatchPeriods, useTimeTravel } from "../../testing/time-travel.ts";
 import { Visitor } from "../../testing/visitor.ts";
 
+useTimeTravel();
 const story = startStory();
+skipWatchPeriods(story);
 let root: Visitor;
 let dataAdmin: Visitor;
 

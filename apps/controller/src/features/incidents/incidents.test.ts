@@ -3,9 +3,10 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import type { DeploymentView } from "@bulkhead/api";
+import { closeAfterMs } from "@bulkhead/core/incidents";
 import type { NetworkView } from "@bulkhead/core/mscs";
 import { sampleGroupView } from "@bulkhead/core/mscs/testing/sample";
-import { isAlert, type Problem, worstFirst } from "@bulkhead/core/problems";
+import { incidentDelayMs, isAlert, type Problem, worstFirst } from "@bulkhead/core/problems";
 import type { HostProblem } from "@bulkhead/core/wlbs";
 import type { ToController } from "@bulkhead/protocol";
 import { beforeAll, expect, it, onTestFinished, vi } from "vitest";
@@ -14,17 +15,25 @@ import { fleetYaml } from "../../testing/fleet-file.ts";
 import type { Outputs } from "../../testing/rig.ts";
 import { memberView, mscsStatus, ruleView, wlbsStatus } from "../../testing/statuses.ts";
 import { startStory } from "../../testing/story.ts";
+import { passTime, skipWatchPeriods, useTimeTravel } from "../../testing/time-travel.ts";
 import { Visitor } from "../../testing/visitor.ts";
 import { addWebhook } from "../../testing/webhook-receiver.ts";
 
 type Incidents = Outputs["incidents"]["list"];
 
+useTimeTravel();
 const story = startStory();
+skipWatchPeriods(story);
 vi.setConfig({ testTimeout: 120_000 });
-beforeAll(() => story.deployAll(), 60_000);
+beforeAll(async () => {
+  await story.deployAll();
+  // A controller holds back incidents after its start.
+  await passTime(story, 15_000);
+}, 60_000);
 
 const incidents = async () => (await story.rig.query<Incidents>("incidents.list", {})).data;
-const soon = <T>(check: () => Promise<T>) => vi.waitFor(check, { timeout: 90_000, interval: 250 });
+const soon = <T>(check: () => Promise<T>, skippedMs = 0) =>
+  vi.waitFor(check, { timeout: 90_000 - skippedMs, interval: 250 });
 
 const cut: NetworkView = {
   name: "heartbeat",
@@ -89,6 +98,7 @@ it("a cut cable and a lost host each open an incident, even during a deployment 
     const { id } = deployment.data;
     return (await story.rig.query<DeploymentView>("deployments.get", { id })).data.state === "running";
   };
+  const cutAt = Date.now();
   for (const name of ["db-1", "db-2"]) story.agent(name).status = mscsStatus(name, { networks: [cut] });
   for (const id of [1, 3])
     story.agent(`web-${id}`).status = wlbsStatus({
@@ -97,8 +107,12 @@ it("a cut cable and a lost host each open an incident, even during a deployment 
       findings: [differing],
     });
   await story.agent("web-2").disconnect();
-  await soon(async () =>
-    expect((await incidents()).map(({ place }) => place.name).sort()).toEqual(["data", "web"]),
+  // An incident must be stored in real time, or its notification would not wait for the database.
+  await soon(async () => expect(await incidents()).not.toEqual([]));
+  await passTime(story, cutAt + incidentDelayMs - Date.now());
+  await soon(
+    async () => expect((await incidents()).map(({ place }) => place.name).sort()).toEqual(["data", "web"]),
+    incidentDelayMs,
   );
   const found = (await incidents()).flatMap(({ endedAt, troubles }) => [
     endedAt,
@@ -113,7 +127,11 @@ it("a cut cable and a lost host each open an incident, even during a deployment 
   story.agent("web-2").connect();
   story.reportHealthy();
   await soon(async () => expect(await isRunning()).toBe(false));
-  await soon(async () => expect((await incidents()).every(({ endedAt }) => endedAt !== null)).toBe(true));
+  await passTime(story, closeAfterMs);
+  await soon(
+    async () => expect((await incidents()).every(({ endedAt }) => endedAt !== null)).toBe(true),
+    closeAfterMs,
+  );
   await soon(async () => expect(lines).toHaveLength(4));
   expect(lines.toSorted()).toEqual([
     "incident.begin data",

@@ -5,6 +5,7 @@
 import "reflect-metadata";
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { closeAfterMs } from "@bulkhead/core/incidents";
 import { Webhook } from "standardwebhooks";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { commandLine } from "../../testing/command-line.ts";
@@ -13,8 +14,12 @@ import { type Outputs, startRig } from "../../testing/rig.ts";
 import { rsyslog } from "../../testing/rsyslog.ts";
 import { selfSigned } from "../../testing/self-signed.ts";
 import { storyOn } from "../../testing/story.ts";
+import { advanceMonotonicClock } from "../../testing/test-clock.ts";
+import { passTime, useTimeTravel } from "../../testing/time-travel.ts";
 
-const soon = (check: () => unknown) => vi.waitFor(check, { timeout: 120_000, interval: 250 });
+useTimeTravel();
+const soon = (check: () => unknown, skippedMs = 0) =>
+  vi.waitFor(check, { timeout: 120_000 - skippedMs, interval: 250 });
 const secret = `whsec_${btoa("a secret of this test")}`;
 const programs = ["aiosmtpd", "webhook", "rsyslogd", "prometheus-alertmanager"];
 
@@ -71,6 +76,7 @@ async function servers(directory: string) {
 it.runIf(programs.every(installed))("every server gets everything once", { timeout: 600_000 }, async () => {
   const rig = await startRig();
   onTestFinished(() => rig.close());
+  const story = storyOn(() => rig);
   const file = (name: string) => join(rig.dataDir, name);
   const { ca, ...all } = await servers(rig.dataDir);
   const { mail, webhook, alertmanager, syslog } = all;
@@ -87,16 +93,21 @@ it.runIf(programs.every(installed))("every server gets everything once", { timeo
     const sent = (await rig.query<Outputs["audit"]["targets"]>("audit.targets")).data;
     return [...told, ...sent].flatMap(({ failing }) => failing?.why ?? []);
   };
-  const untilFailing = (length: number, why = /./) =>
-    soon(async () =>
-      expect(await troubles()).toEqual(Array.from({ length }, () => expect.stringMatching(why))),
+  const untilFailing = (length: number, why = /./, skippedMs = 0) =>
+    soon(
+      async () => expect(await troubles()).toEqual(Array.from({ length }, () => expect.stringMatching(why))),
+      skippedMs,
     );
   const alerts = async () => (await fetch(`${contacts.alertmanager.to}/api/v2/alerts`)).json();
 
   for (const server of Object.values(all)) server.signal("SIGSTOP");
   await rig.mutate("audit.sendTo", { url: `syslog+tls://${syslog.address}`, authority: ca, format: "ocsf" });
   await rig.restart(() => writeFileSync(file("audit-seen.json"), "damaged"));
-  await untilFailing(4, /answer within|connection timed out/);
+  // Skips most of the startup period without incidents. The rest lets syslog time out first, so its retry hangs when the servers continue.
+  // The wall clock must not run ahead before the incident ends, or Alertmanager would get an end time in its future.
+  const startupMs = 10_000;
+  advanceMonotonicClock(startupMs);
+  await untilFailing(4, /answer within|connection timed out/, startupMs);
   for (const server of Object.values(all)) server.signal("SIGCONT");
   await untilFailing(0);
   expect(await alerts()).toMatchObject([
@@ -105,7 +116,8 @@ it.runIf(programs.every(installed))("every server gets everything once", { timeo
 
   for (const server of [mail, webhook, syslog]) await server.stop();
   await rig.mutate("audit.accept", { reason: "Zoë\n<13>1 was it" });
-  await untilFailing(3, /the connection was refused/);
+  await passTime(story, closeAfterMs);
+  await untilFailing(3, /the connection was refused/, closeAfterMs);
   await soon(async () => expect(await alerts()).toEqual([]));
   await rig.controller.stop();
   for (const server of [mail, webhook, syslog]) await server.start();
@@ -144,7 +156,7 @@ it.runIf(programs.every(installed))("every server gets everything once", { timeo
       Array.from({ length }, (_, index) => index + 1),
     );
   });
-  const bulkhead = commandLine(storyOn(() => rig));
+  const bulkhead = commandLine(story);
   await bulkhead(["audit", "export", "-o", file("export")]);
   expect(
     (await bulkhead(["audit", "verify", file("export"), "--checkpoints", file("rsyslog.log")])).out,

@@ -10,9 +10,12 @@ import { mailNodes, twoPairsYaml, withPowerWait } from "../../testing/fleet-file
 import type { Outputs } from "../../testing/rig.ts";
 import { mscsStatus, ruleView, wlbsStatus } from "../../testing/statuses.ts";
 import { eventually, startStory } from "../../testing/story.ts";
+import { skipWatchPeriods, useTimeTravel } from "../../testing/time-travel.ts";
 import { Visitor } from "../../testing/visitor.ts";
 
+useTimeTravel();
 const story = startStory();
+skipWatchPeriods(story);
 const bulkhead = commandLine(story);
 type PlanView = Outputs["plans"]["create"];
 
