@@ -1,5 +1,5 @@
 /** Replicated PostgreSQL with a real witness and no fencing. Each test continues from the one before. */
-import { rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { basename } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import {
@@ -37,6 +37,8 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL with the witness's term", {
   const recordField = (node: ReplicatedNode, index: number) => node.attribute("record").split(" ")[index];
   const sessionOf = (node: ReplicatedNode) => recordField(node, 2);
   const termOf = (node: ReplicatedNode) => recordField(node, 12);
+  const asksForVote = () =>
+    [1, 2].filter((number) => existsSync(`${nodes.home}/${number}/run/bulkhead-sql.db.d/vote`));
   /** The families in which a client finds the address's machine. */
   const answeredFamilies = async () =>
     (
@@ -76,6 +78,7 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL with the witness's term", {
     expect(sessionOf(second)).toBe(session);
     await eventually(async () => (await on(1, "nft list tables")).output).toContain("mscs_lease_sql.db");
     expect(await answeredFamilies()).toBe("1 1");
+    expect(asksForVote()).toEqual([1]);
   });
 
   it("adapts the running lease to a new token timeout", async () => {
@@ -136,6 +139,7 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL with the witness's term", {
     await eventually(answeredFamilies).toBe("0 0");
     await eventually(async () => (await first.call("monitor")).code).toBe(failedPromoted);
     await call(first, "demote");
+    expect(asksForVote()).toEqual([2]);
     expect(await unacknowledged).not.toMatch(/^acknowledged/m);
     await nodes.split(false);
     await isProtected();

@@ -188,3 +188,9 @@ rules_rejoin() {
   case "$fact_standing:$fact_history:$fact_startable" in shared:diverged:yes) decision='rewind'; return ;; esac
   decision='done'
 }
+
+rules_vote() {
+  case "$fact_standing" in sole | forced) decision='eligible'; return ;; esac
+  case "$fact_role" in primary) decision='eligible'; return ;; esac
+  decision='done'
+}

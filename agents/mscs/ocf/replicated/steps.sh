@@ -10,9 +10,11 @@ carry_out_rules() {
   while :; do
     derive_facts "$1" "$began"
     decide "$1"
-    case "$decision" in done | eligible | failed | refused) outcome=$decision; return 0 ;; esac
-    "$decision" || { outcome=failed; return 0; }
+    case "$decision" in done | eligible | failed | refused) outcome=$decision; break ;; esac
+    "$decision" || { outcome=failed; break; }
   done
+  update_vote
+  return 0
 }
 
 wait_a_moment() {

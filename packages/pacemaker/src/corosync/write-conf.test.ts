@@ -35,6 +35,13 @@ it("waits for both nodes if there is no witness", () => {
   expect(text).not.toContain("device {");
 });
 
+it("lets the witness prefer the node with a replicated database's data, which needs no restart of qdevice", () => {
+  const groups = [{ resources: [{ type: "replicatedPostgresql" }] }] as never;
+  const text = corosyncConf({ ...pairPolicy, groups });
+  expect(text).toMatch(/ {4}heuristics {\n +mode: sync\n +exec_data: .*\/vote"\n {4}}\n {2}}/);
+  expect(deviceSettings(text)).toBe(deviceSettings(corosyncConf(pairPolicy)));
+});
+
 it("extracts the settings that qdevice reads", () => {
   const settings = deviceSettings(corosyncConf(pairPolicy));
   expect(settings).toContain("tls: required\n    }\n  }");

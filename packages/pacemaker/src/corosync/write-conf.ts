@@ -1,5 +1,12 @@
 /** Generates a pair's corosync.conf, which is identical on both nodes. */
-import { type Links, linksOf, type MscsPolicy, tokenMsMin, witnessSyncMs } from "@bulkhead/core/mscs";
+import {
+  hasReplicatedDatabase,
+  type Links,
+  linksOf,
+  type MscsPolicy,
+  tokenMsMin,
+  witnessSyncMs,
+} from "@bulkhead/core/mscs";
 
 /**
  * The first line of every generated file. It distinguishes Bulkhead's files from an admin's, so it must not
@@ -25,6 +32,12 @@ const holdMaxMs = 0.4 * tokenMsMin;
 const shortHoldTokenMs = 5_000;
 /** qnetd accepts no heartbeat interval above 120 s. */
 const witnessTimeoutMaxMs = 120_000;
+
+/** In a split, the witness prefers the node on which this succeeds. The resource agent writes the file (ocf/replicated/vote.sh). */
+const voteForData = nested("heuristics", [
+  "mode: sync",
+  'exec_data: /bin/sh -c "ls /run/resource-agents/bulkhead-*.d/vote"',
+]);
 
 interface ConfOptions {
   logs?: string;
@@ -95,9 +108,10 @@ export function needsReload(before: string, after: string): boolean {
   return withoutHold(before) !== withoutHold(after);
 }
 
-/** The section of a generated corosync.conf that qdevice reads, or an empty string if there is none. */
+/** The part of a generated corosync.conf that qdevice reads only at startup, or an empty string if there is none. */
 export function deviceSettings(text: string): string {
-  return /^  device \{[\s\S]*?^  \}/m.exec(text)?.[0] ?? "";
+  const device = /^  device \{[\s\S]*?^  \}/m.exec(text)?.[0] ?? "";
+  return device.replace(/^ {4}heuristics \{[\s\S]*?^ {4}\}\n/m, "");
 }
 
 interface ListedNode {
@@ -131,8 +145,9 @@ function nodeLines(node: ListedNode): string[] {
  * `wait_for_all` at least stops a node that starts alone from taking over while its peer is running but
  * unreachable.
  */
-function quorumLines({ witness, tokenMs }: MscsPolicy, nodes: number): string[] {
-  if (witness !== null) return nested("device", witnessLines(witness.address, tokenMs));
+function quorumLines({ witness, tokenMs, groups }: MscsPolicy, nodes: number): string[] {
+  const preference = groups.some(hasReplicatedDatabase) ? voteForData : [];
+  if (witness !== null) return nested("device", [...witnessLines(witness.address, tokenMs), ...preference]);
   return nodes === 2 ? ["two_node: 1", "wait_for_all: 1"] : [];
 }
 

@@ -24,6 +24,8 @@ export interface Setup {
 export const eventKinds = ["usual", "witness", "return", "fault"] as const;
 export type EventKind = (typeof eventKinds)[number];
 
+export const powerLoss = "loses power";
+
 export interface NodeEvent {
   name: string;
   kind: EventKind;
@@ -204,7 +206,7 @@ export function nodeEvents(rules: Rules, setup: Setup): (node: SimNode, around: 
     )
       events.push(fault("is restored from a snapshot", { isSetBack: true }));
     if (node.status === "off") return events;
-    events.push(fault("loses power", poweredOff(node)));
+    events.push(fault(powerLoss, poweredOff(node)));
     if (isRunning(node)) events.push(fault("has a server crash", { server: "crashed", inForce: 0 }));
     if (node.server === "writable") events.push(usual("reloads its settings", { inForce: node.awaited }));
     if (node.status === "detached") return events;

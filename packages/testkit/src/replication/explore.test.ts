@@ -23,6 +23,11 @@ it.each<Setup>([
   { arbiter: "witness", mayRestore: true },
 ])("does the same with %j", { tags: "long" }, expectNoViolation);
 
+it("finds a split without writes if the witness votes by node ID", { tags: "long" }, () => {
+  const { violation } = explore({ ...rules, vote: [{ when: {}, result: "done" }] }, { arbiter: "fencing" });
+  expect(violation).toBe("no writes after a split");
+});
+
 const tables = Object.entries<readonly Rule<string>[]>(rules);
 
 /** Replaces the rule in every table that has it. */

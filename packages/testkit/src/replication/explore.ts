@@ -1,7 +1,7 @@
 /** Visits every reachable state of a replicated pair under the given rules, and checks the invariants. */
-import type { Rules } from "@bulkhead/core/mscs/replication";
-import type { EventKind, Setup } from "./events.ts";
-import type { SimNode } from "./node.ts";
+import { decider, type Rules } from "@bulkhead/core/mscs/replication";
+import { type EventKind, powerLoss, type Setup } from "./events.ts";
+import { observe, type SimNode } from "./node.ts";
 import { canCommit, isMember, pairSimulation, type SimPair } from "./pair.ts";
 
 export interface Exploration {
@@ -37,6 +37,8 @@ interface Recovery {
   from: Test;
   through: readonly EventKind[];
   goal: Test;
+  /** From these states, a split must leave a node that reaches `goal`, whichever one can get the witness's vote. */
+  afterSplit?: Test;
 }
 
 function recoveriesOf(setup: Setup): Recovery[] {
@@ -74,6 +76,13 @@ function recoveriesOf(setup: Setup): Recovery[] {
           (node.server === "writable" && !node.isInterrupted)),
       through: ["usual", "witness"],
       goal: setup.isStrict ? isPrimary : serves,
+      // A former primary that has not stepped down yet asks for the vote too.
+      afterSplit: (node, peer) =>
+        [node, peer].every(isMember) &&
+        node.published !== null &&
+        peer.role !== "primary" &&
+        needsNoAdmin(node, peer) &&
+        (node.standing === "sole" || (isPrimary(node, peer) && !node.isInterrupted && canWin(node, peer))),
     },
   ];
 }
@@ -87,6 +96,8 @@ interface Visited extends SimPair {
   usual: Visited[];
   witness: Visited[];
   return: Visited[];
+  /** The states in which only its node, or only its peer, is left. Without the vote, a node stops as if it were off. */
+  alone: [Visited?, Visited?];
 }
 
 function traceOf(last: Visited): string[] {
@@ -99,11 +110,20 @@ function traceOf(last: Visited): string[] {
   });
 }
 
-function stuckState(all: readonly Visited[], { from, through, goal }: Recovery): Visited | undefined {
+function statesThatRecover(all: readonly Visited[], { through, goal }: Recovery): Set<Visited> {
   const recovers = new Set(all.filter((state) => holdsForEither(state, goal)));
   for (const state of recovers)
     for (const kind of through) if (kind !== "fault") for (const source of state[kind]) recovers.add(source);
-  return all.find((state) => !recovers.has(state) && holdsForEither(state, from));
+  return recovers;
+}
+
+/** What a split can leave. If both nodes or neither ask for the vote, either can get it. */
+function splitter(rules: Rules, { arbiter }: Setup): (state: Visited) => Visited[] {
+  const decide = decider("vote", rules);
+  return ({ node, peer, alone }) => {
+    const asks = [node, peer].map(({ state }) => decide(observe(state, arbiter)) === "eligible");
+    return alone.flatMap((left, side) => (left && (asks[side] || !asks[1 - side]) ? left : []));
+  };
 }
 
 export function explore(rules: Rules, setup: Setup): Exploration {
@@ -121,7 +141,17 @@ export function explore(rules: Rules, setup: Setup): Exploration {
     while (known.length <= row) known.push(new Map());
     const found = known[row]?.get(key);
     if (found) return found;
-    const state: Visited = { node, peer, parent, event, isMirrored, usual: [], witness: [], return: [] };
+    const state: Visited = {
+      node,
+      peer,
+      parent,
+      event,
+      isMirrored,
+      usual: [],
+      witness: [],
+      return: [],
+      alone: [],
+    };
     known[row]?.set(key, state);
     all.push(state);
     return state;
@@ -136,6 +166,7 @@ export function explore(rules: Rules, setup: Setup): Exploration {
     for (const side of [state, { node: state.peer, peer: state.node }])
       simulation.events(side, (event, kind, pair) => {
         const next = enter(pair, { parent: state, event, isMirrored: side !== state });
+        if (event === powerLoss) state.alone[side === state ? 1 : 0] = next;
         if (kind === "fault") return;
         next[kind].push(state);
         queue.add(next);
@@ -145,9 +176,19 @@ export function explore(rules: Rules, setup: Setup): Exploration {
     for (const afterFault of all.slice(queuedUpTo)) queue.add(afterFault);
     queuedUpTo = all.length;
   }
+  const split = splitter(rules, setup);
   for (const recovery of recoveriesOf(setup)) {
-    const stuck = stuckState(all, recovery);
-    if (stuck) return { states: all.length, violation: recovery.name, trace: traceOf(stuck) };
+    const { name, from, afterSplit } = recovery;
+    const recovers = statesThatRecover(all, recovery);
+    const stuck = all.find((state) => !recovers.has(state) && holdsForEither(state, from));
+    if (stuck) return { states: all.length, violation: name, trace: traceOf(stuck) };
+    const outvoted =
+      afterSplit &&
+      all.find(
+        (state) => holdsForEither(state, afterSplit) && split(state).some((left) => !recovers.has(left)),
+      );
+    if (outvoted)
+      return { states: all.length, violation: "no writes after a split", trace: traceOf(outvoted) };
   }
   return { states: all.length, violation: null, trace: [] };
 }

@@ -9,6 +9,11 @@ export function usesWitnessTerm(resource: MscsResource): boolean {
   return resource.type === "replicatedPostgresql" && resource.waitForFencing === false;
 }
 
+/** In a split, the witness's vote goes to the node that runs the primary of such a group. */
+export function hasReplicatedDatabase({ resources }: Group): boolean {
+  return resources.some(({ type }) => type === "replicatedPostgresql");
+}
+
 /** The planner allows only addresses beside such a database. */
 export function waitsForFencing({ resources }: Group): boolean {
   return !resources.some(usesWitnessTerm);

@@ -282,4 +282,12 @@ const rejoin: Table = [
   { when: {}, result: "done" },
 ];
 
-export const stepTables = { answer, primary, standby, promote, demote, stop, rejoin };
+/** In a split, the witness's vote goes to a node that is `eligible` here, rather than to the one with the lower ID. */
+const vote: Table = [
+  { when: { standing: alone }, result: "eligible" },
+  // It may be about to continue alone.
+  { when: { role: "primary" }, result: "eligible" },
+  { when: {}, result: "done" },
+];
+
+export const stepTables = { answer, primary, standby, promote, demote, stop, rejoin, vote };

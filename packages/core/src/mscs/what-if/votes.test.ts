@@ -51,3 +51,12 @@ it("gives a split to the first node, or to the coordinator if the file sets its 
   expect(after(event, { witness: null, fencing }, { coordinator }).lost).toEqual(["db-1"]);
   expect(after(event, {}, { coordinator }).lost).toEqual(["db-2"]);
 });
+
+it("gives a split to the node that runs a replicated database's primary", () => {
+  const event: WhatIfEvent = { kind: "linkLoss", network: "service" };
+  const [group] = samplePair().groups;
+  const groups = [{ ...group, resources: [{ name: "db", type: "replicatedPostgresql" }] }] as never;
+  const state = { ...plannedState(samplePair()), owners: { [group!.name]: "db-2" } };
+  expect(membershipAfter(samplePair({ groups }), state, event).lost).toEqual(["db-1"]);
+  expect(membershipAfter(samplePair(), state, event).lost).toEqual(["db-2"]);
+});

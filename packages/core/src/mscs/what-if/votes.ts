@@ -4,6 +4,8 @@
  * it.
  */
 
+import { getOwn } from "../../fleet/index.ts";
+import { hasReplicatedDatabase } from "../fencing/needs.ts";
 import { favoredNode } from "../pacemaker/compile-fencing.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { PairState, WhatIfEvent } from "./prediction.ts";
@@ -70,11 +72,22 @@ function hasVotes(policy: MscsPolicy, members: readonly string[], hasWitness: bo
 }
 
 /**
- * ffsplit gives its vote to the side with the lowest node ID. Without a witness the favored node wins. If
- * there is none, the coordinator is faster, because the other node must elect itself first.
+ * The witness gives its vote to the side with a replicated database's primary, or else with the lowest node ID. Without a
+ * witness the favored node wins. If there is none, the coordinator is faster, because the other node must elect itself first.
  */
-function winnerFirst(policy: MscsPolicy, { coordinator }: PairState, alive: readonly string[]): string[] {
-  const isFirst = (name: string) => policy.witness === null && name === (favoredNode(policy) ?? coordinator);
+function winnerFirst(
+  policy: MscsPolicy,
+  { coordinator, owners }: PairState,
+  alive: readonly string[],
+): string[] {
+  const primaries = policy.groups.filter(hasReplicatedDatabase).map(({ name }) => getOwn(owners, name));
+  const preferred =
+    policy.witness === null
+      ? [favoredNode(policy) ?? coordinator]
+      : policy.engine === "made"
+        ? primaries
+        : [];
+  const isFirst = (name: string) => preferred.includes(name);
   return inOrder(policy, alive).toSorted((a, b) => Number(isFirst(b)) - Number(isFirst(a)));
 }
 
