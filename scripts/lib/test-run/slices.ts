@@ -104,11 +104,17 @@ interface Variants {
   /** Selects among the files that have long variants. Default: all. */
   has?(file: string): boolean;
   args?: readonly string[];
+  /** A regular expression for the start of the tests' names. */
+  names?: string;
   programs?: Programs;
 }
 
 /** Runs whole files, because a long test can build on those before it. */
-function variants(name: string, title: string, { project, has, args = [], programs = {} }: Variants): Part {
+function variants(
+  name: string,
+  title: string,
+  { project, has, args = [], names = "", programs = {} }: Variants,
+): Part {
   return {
     name,
     title,
@@ -117,7 +123,7 @@ function variants(name: string, title: string, { project, has, args = [], progra
       await run.prepareMachine();
       const files = filesWithLongVariants().filter((file) => has?.(file) ?? true);
       // Without a file, Vitest would run them all.
-      if (files.length > 0) await runProjects(run, project, { args: [...args, ...files] });
+      if (files.length > 0) await runProjects(run, project, { args: [...args, ...files], names });
     },
   };
 }
@@ -201,7 +207,14 @@ async function npmPackage(run: TestRun): Promise<void> {
 export const slices: readonly Slice[] = [
   variants("long-unit", "Unit and database tests at full size", { project: "unit" }),
   variants("long-simulation", "Simulations and fuzzers at full size", { project: "simulation" }),
-  variants("long-exploration", "Exhaustive simulations with every setting", { project: "exploration" }),
+  variants("long-exploration", "Exhaustive simulations with every setting", {
+    project: "exploration",
+    names: "(?!finds a)",
+  }),
+  variants("long-safeguards", "Exhaustive simulations with each safety rule removed", {
+    project: "exploration",
+    names: "finds a",
+  }),
   ...integrationSlices,
   inLab("front-commands", "Commands, port lists and the API", [
     "front-commands",
