@@ -131,6 +131,32 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL with the witness's term", {
     await isProtected();
   });
 
+  it("promotes a demoted primary again if its replica is lost before it takes over", async () => {
+    await nodes.split(true);
+    await call(first, "demote");
+    await call(first, "promote");
+    expect(await sql(first, "INSERT INTO ledger VALUES (0)")).toBe("");
+    // The replica was only cut off, and still has its grant.
+    expect((await second.call("promote")).output).toContain("It may lack acknowledged commits");
+    await nodes.split(false);
+    await afterChecks(() => recordField(first, 0)!).toBe("shared");
+    await isProtected();
+  });
+
+  it("switches over with the witness, and back without it", async () => {
+    await call(first, "demote");
+    await call(second, "promote");
+    await afterChecks(() => recordField(first, 0)!).toBe("replica");
+    await isProtected();
+    await witness.kill();
+    await afterChecks(witnessStates).toBe("silent silent");
+    await call(second, "demote");
+    await call(first, "promote");
+    await witness.start();
+    await afterChecks(() => recordField(second, 0)!).toBe("replica");
+    await isProtected();
+  });
+
   it("promotes the replica beside a primary that is cut off, which falls silent and acknowledges nothing", async () => {
     await nodes.split(true);
     const unacknowledged = sql(first, "INSERT INTO ledger VALUES (-1) RETURNING $$acknowledged$$");

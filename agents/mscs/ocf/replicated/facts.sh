@@ -6,7 +6,7 @@ fact_peer='' fact_peer_role='' fact_peer_content='' fact_peer_ready='' fact_peer
 fact_server='' fact_startable='' fact_clean='' fact_launch='' fact_wal_end=''
 fact_session='' fact_peer_offer='' fact_grant=''
 fact_peer_session='' fact_offer='' fact_awaited='' fact_steering='' fact_stream='' fact_barrier=''
-fact_arbiter='' fact_term='' fact_peer_term='' fact_witness='' fact_quorum=''
+fact_arbiter='' fact_term='' fact_peer_term='' fact_peer_claims='' fact_witness='' fact_quorum=''
 
 observe() {
   locate
@@ -74,6 +74,8 @@ derive_term_facts() {
   recall_term
   fact_arbiter=$arbiter fact_term=$term_state fact_quorum=$quorum
   case "${peer_term:--}" in -) fact_peer_term=none ;; "$term") fact_peer_term=same ;; *) fact_peer_term=other ;; esac
+  [ "$peer_claims" = yes ] && fact_peer_claims=yes || fact_peer_claims=not_now
+  [ -e "$state/peer-claims" ] || fact_peer_claims=never
   # A takeover asks again, whatever the last poll has found.
   case "$1" in primary | promote) use_answer "$claim_reply" ;; *) recall_answer ;; esac
   fact_witness=$answer

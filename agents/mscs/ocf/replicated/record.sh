@@ -1,5 +1,5 @@
 # The records that the nodes exchange, and the sessions, offers and grants in them (docs/internals/decisions/0021).
-# State files: grant offer position restarted session
+# State files: grant offer peer-claims position restarted session
 
 record_attribute="bulkhead-record-$instance"
 # Fields are only ever appended. A record without a version has version 1.
@@ -10,7 +10,7 @@ published='' record=''
 session='' offer='' ready='' replay='' replica_lag='' replica_lag_seconds=''
 # The parts of the peer's record, and what Pacemaker says about its node.
 peer_standing='' peer_token='' peer_session='' peer_offer='' peer_role='' peer_ready='' peer_content='' peer_major=''
-peer_lag='' peer_lag_seconds='' peer_replay='' peer_term='' peer_last_record='' peer_node=lost
+peer_lag='' peer_lag_seconds='' peer_replay='' peer_term='' peer_last_record='' peer_claims='' peer_node=lost
 
 # record_of NODE RECORDS: sets $record.
 record_of() {
@@ -30,9 +30,15 @@ read_records() {
   # 78 or 105, depending on Pacemaker's version: no node has the attribute.
   case $? in 0 | 78 | 105) missing=absent ;; *) missing=unknown ;; esac
   record_of "$peer" "$records"
-  read -r peer_standing peer_token peer_session peer_offer peer_role peer_ready peer_content peer_major peer_lag peer_lag_seconds _ peer_replay peer_term peer_last_record _ <<END
+  read -r peer_standing peer_token peer_session peer_offer peer_role peer_ready peer_content peer_major peer_lag peer_lag_seconds _ peer_replay peer_term peer_last_record peer_claims _ <<END
 ${record:-$missing}
 END
+  # The version of a peer that has left still matters.
+  if [ -n "$peer_claims" ]; then
+    [ -e "$state/peer-claims" ] || true >"$state/peer-claims"
+  elif [ -n "$record" ]; then
+    forget peer-claims
+  fi
   # Only numbers may reach the arithmetic that compares it.
   case "$peer_last_record" in -) ;; *[!0-9:]* | :* | *: | *:*:*) peer_last_record=unknown ;; esac
   record_of "$me" "$records"
@@ -74,15 +80,16 @@ set_replay() { replay=$1; }
 set_replica_lag() { replica_lag=$1 replica_lag_seconds=$2; }
 
 compose_record() {
-  local stated
+  local stated claims
   recall offer offer
   [ "$standing:${offer%:*}" = "shared:$token" ] || offer=
   # The winner of a term revokes its offer until the replica has a new session.
   case "$standing:$token" in sole:-) stated=- ;; sole:*) stated=$token:revoked ;; *) stated=${offer:--} ;; esac
   recall_term
   recall_last_record
+  can_win_term && claims=yes || claims=no
   record="$standing $token ${session:--} $stated $role ${ready:-no} $content ${major:--}"
-  record="$record ${replica_lag:-0} ${replica_lag_seconds:-0} $protocol_version ${replay:-free} ${term:--} ${last_record:--}"
+  record="$record ${replica_lag:-0} ${replica_lag_seconds:-0} $protocol_version ${replay:-free} ${term:--} ${last_record:--} $claims"
 }
 
 publish() {

@@ -8,8 +8,6 @@ recall_role() {
 }
 
 set_role() {
-  # Only a running primary may continue alone.
-  [ "$role" != primary ] || forget_term
   role=$1
   set_ready no
   show_symptom impairment ''

@@ -28,8 +28,10 @@ rules_right() {
   case "$fact_standing:$fact_peer:$fact_peer_node" in sole:absent:online | forced:absent:online) decision='not_now'; return ;; esac
   case "$fact_standing" in sole | forced) decision='yes'; return ;; esac
   case "$fact_standing:$fact_peer_grant" in shared:released) decision='yes'; return ;; esac
+  case "$fact_standing:$fact_term:$fact_witness" in shared:agreed:won) decision='yes'; return ;; esac
   case "$fact_standing:$fact_peer" in shared:replica) decision='after_revoking'; return ;; esac
-  case "$fact_standing:$fact_grant:$fact_peer" in replica:valid:shared) decision='yes'; return ;; esac
+  case "$fact_standing:$fact_peer:$fact_term:$fact_witness" in shared:absent:agreed:unknown | shared:absent:agreed:open) decision='after_claiming'; return ;; esac
+  case "$fact_standing:$fact_grant:$fact_peer:$fact_peer_term" in replica:valid:shared:none) decision='yes'; return ;; esac
   case "$fact_standing:$fact_grant:$fact_term:$fact_arbiter" in replica:valid:none:fencing) decision='yes'; return ;; esac
   case "$fact_standing:$fact_grant:$fact_term:$fact_peer_node" in replica:valid:none:off) decision='yes'; return ;; esac
   case "$fact_standing:$fact_grant:$fact_term:$fact_witness" in replica:valid:agreed:won) decision='yes'; return ;; esac
@@ -93,6 +95,8 @@ rules_standby() {
   case "$fact_standing:$fact_session:$fact_record" in replica:no:current | replica:no:outdated) decision='begin_session'; return ;; esac
   case "$fact_record" in outdated | missing) decision='publish'; return ;; esac
   case "$fact_standing:$fact_peer_grant" in shared:released) decision='mark_sole'; return ;; esac
+  case "$fact_standing:$fact_term:$fact_peer:$fact_peer_claims" in shared:agreed:replica:not_now) decision='give_up_term'; return ;; esac
+  case "$fact_standing:$fact_term:$fact_peer:$fact_witness" in shared:agreed:replica:silent | shared:agreed:replica:closed) decision='give_up_term'; return ;; esac
   case "$fact_standing:$fact_grant:$fact_peer_offer" in replica:none:replayed) decision='take_grant'; return ;; esac
   case "$fact_grant:$fact_peer_offer" in valid:ahead) decision='take_grant'; return ;; esac
   case "$fact_session:$fact_peer_role:$fact_arbiter:$fact_witness" in yes:primary:witness:won | yes:primary:witness:closed) decision='propose_term'; return ;; esac
@@ -139,6 +143,7 @@ rules_promote() {
   case "$fact_server:$fact_standing" in stopped:replica) decision='start_standby'; return ;; esac
   case "$fact_request" in promote | restore) decision='mark_forced'; return ;; esac
   case "$fact_standing" in none) decision='mark_sole'; return ;; esac
+  case "$fact_standing:$fact_term:$fact_witness" in shared:agreed:won) decision='mark_winner'; return ;; esac
   case "$fact_standing" in shared | replica) decision='mark_sole'; return ;; esac
   case "$fact_server:$fact_clean" in stopped:yes) decision='start_primary'; return ;; esac
   case "$fact_server" in stopped) decision='start_standby'; return ;; esac
@@ -153,6 +158,9 @@ rules_demote() {
   case "$fact_server" in exited | hung | recovering | readonly | writable) decision='stop_server'; return ;; esac
   case "$fact_standing:$fact_peer:$fact_peer_session:$fact_lineage:$fact_clean" in sole:replica:new:same:yes | forced:replica:new:same:yes) decision='mark_shared'; return ;; esac
   case "$fact_peer_session:$fact_offer:$fact_clean" in shared:none:yes | shared:open:yes) decision='offer_wal_end'; return ;; esac
+  case "$fact_standing:$fact_term:$fact_peer_claims" in shared:agreed:never) decision='give_up_term'; return ;; esac
+  case "$fact_standing:$fact_term:$fact_peer:$fact_peer_claims" in shared:agreed:replica:not_now) decision='give_up_term'; return ;; esac
+  case "$fact_standing:$fact_term:$fact_peer:$fact_witness" in shared:agreed:replica:silent | shared:agreed:replica:closed) decision='give_up_term'; return ;; esac
   case "$fact_role" in primary) decision='become_standby'; return ;; esac
   case "$fact_record" in outdated | missing) decision='publish'; return ;; esac
   decision='done'
@@ -166,6 +174,9 @@ rules_stop() {
   case "$fact_standing:$fact_peer:$fact_peer_role:$fact_waited" in replica:shared:primary:briefly | replica:shared:standby:briefly) decision='wait_a_moment'; return ;; esac
   case "$fact_server:$fact_standing" in foreign:sole | foreign:forced | foreign:shared | foreign:replica | foreign:stale | foreign:damaged) decision='stop_server'; return ;; esac
   case "$fact_server" in exited | hung | recovering | readonly | writable) decision='stop_server'; return ;; esac
+  case "$fact_standing:$fact_term:$fact_peer_claims" in shared:agreed:never) decision='give_up_term'; return ;; esac
+  case "$fact_standing:$fact_term:$fact_peer:$fact_peer_claims" in shared:agreed:replica:not_now) decision='give_up_term'; return ;; esac
+  case "$fact_standing:$fact_term:$fact_peer:$fact_witness" in shared:agreed:replica:silent | shared:agreed:replica:closed) decision='give_up_term'; return ;; esac
   case "$fact_role" in standby | primary) decision='become_stopped'; return ;; esac
   case "$fact_standing:$fact_peer_grant" in shared:released) decision='mark_sole'; return ;; esac
   decision='done'

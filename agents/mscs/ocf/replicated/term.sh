@@ -69,6 +69,11 @@ recall_answer() {
   use_answer "$latest"
 }
 
+can_win_term() {
+  recall_answer
+  case "$term_state:$answer" in agreed:open | agreed:won) ;; *) return 1 ;; esac
+}
+
 forget_answer() { forget answer since-poll; }
 forget_claim() { claim_reply=''; }
 forget_term() { forget term; }
@@ -86,6 +91,8 @@ accept_term() {
   echo "$peer_term agreed" >"$state/term"
   forget since-poll
 }
+
+give_up_term() { forget_term; }
 
 claim_term() {
   ask_witness claim
@@ -111,6 +118,5 @@ read_quorum() {
 explain_witness() {
   witness=''
   [ "$arbiter" = witness ] || return 0
-  recall_answer
-  case "$term_state:$answer" in agreed:open | agreed:won) witness=ready ;; *:silent) witness=silent ;; *) witness=waiting ;; esac
+  if can_win_term; then witness=ready; elif [ "$answer" = silent ]; then witness=silent; else witness=waiting; fi
 }

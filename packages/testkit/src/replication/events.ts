@@ -77,6 +77,7 @@ function passingFaults({
     // Replay has stalled, or has stopped at a recovery target.
     { peerOffer: peerOffer === "replayed" ? "received" : peerOffer, walEnd: "unknown" },
     { launch: server === "readonly" ? "outdated" : "current" },
+    { peerClaims: "never" },
     // The network is split, or Pacemaker does not answer.
     { ...unseen, peer: "absent" },
     { ...unseen, peer: "unknown", record: "current" },

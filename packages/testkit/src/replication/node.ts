@@ -165,6 +165,7 @@ export function observe(node: SimNode, arbiter: Observations["arbiter"]): Observ
     barrier: node.barrier === "none" ? "none" : "found",
     arbiter,
     ...termFacts(node),
+    peerClaims: "yes",
     quorum: "own",
     history: "follows",
   };
@@ -196,9 +197,7 @@ const served = (
 });
 
 const released = { awaited: 0, barrier: "none" } as const;
-const steppedDown = ({ role }: SimNode): Partial<SimNode>[] => [
-  { role: "standby", isInterrupted: false, ...released, ...(role === "primary" && noTerm) },
-];
+const steppedDown = (): Partial<SimNode>[] => [{ role: "standby", isInterrupted: false, ...released }];
 
 /** The possible effects of each step. The first is the usual one. */
 export const effects: Record<
@@ -224,6 +223,7 @@ export const effects: Record<
   accept_term: ({ seen }) => [{ term: seen?.term ?? 0, isTermAgreed: true, hasWon: false }],
   confirm_term: () => [{ isTermAgreed: true }],
   claim_term: ({ term, openTerm }) => (term === openTerm ? [{ openTerm: 0, hasWon: true }] : []),
+  give_up_term: () => [noTerm],
   mark_sole: () => [marked("sole")],
   mark_winner: ({ sharedWith }) => [marked("sole", sharedWith)],
   // The admin has accepted the loss of every commit that it lacks.

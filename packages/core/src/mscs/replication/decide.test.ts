@@ -36,6 +36,7 @@ const usual: Observations = {
   arbiter: "fencing",
   term: "none",
   peerTerm: "none",
+  peerClaims: "yes",
   peerWal: "unknown",
   witness: "unknown",
   quorum: "unsure",

@@ -82,6 +82,8 @@ export interface Observations {
   term: "none" | "proposed" | "agreed";
   /** The term in the peer's record, against this node's. */
   peerTerm: "none" | "same" | "other";
+  /** Whether the peer can claim the term. `never`: it runs version 0.5, which takes over from a demoted primary without a claim. */
+  peerClaims: "yes" | "not_now" | "never";
   /** The witness's last answer about this node's term. `closed`: it is not the current one, and this node has not won it. */
   witness: "unknown" | "silent" | "open" | "won" | "closed";
   /** `own`: Corosync has settled that this node keeps running. */

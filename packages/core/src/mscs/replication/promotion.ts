@@ -19,10 +19,19 @@ export const right: readonly Rule<Facts["right"]>[] = [
   { when: {}, onlyIf: { standing: alone }, result: "yes" },
 
   { when: { standing: "shared" }, onlyIf: { peerGrant: "released" }, result: "yes" },
+  { when: { standing: "shared", term: "agreed" }, onlyIf: { witness: "won" }, result: "yes" },
   { when: { standing: "shared", peer: "replica" }, result: "after_revoking" },
+  {
+    when: { standing: "shared", peer: "absent", term: "agreed", witness: winnable },
+    result: "after_claiming",
+  },
 
-  // Only a running primary has a term, so one that has stepped down cannot continue alone.
-  { when: { standing: "replica" }, onlyIf: { grant: "valid", peer: "shared" }, result: "yes" },
+  // A primary that has stepped down and has no term cannot continue alone.
+  {
+    when: { standing: "replica" },
+    onlyIf: { grant: "valid", peer: "shared", peerTerm: "none" },
+    result: "yes",
+  },
   // Without a term, the primary cannot continue alone either, but it must be fenced first.
   { when: granted, onlyIf: { term: "none", arbiter: "fencing" }, result: "yes" },
   { when: granted, onlyIf: { term: "none", peerNode: "off" }, result: "yes" },

@@ -22,6 +22,7 @@ export const steps = [
   "accept_term",
   "confirm_term",
   "claim_term",
+  "give_up_term",
   "mark_sole",
   "mark_winner",
   "mark_forced",
@@ -82,6 +83,16 @@ const agreeOnTerm: Table = [
   // The setting was turned off, and only a new session has no term.
   { when: { term: ["proposed", "agreed"], peerRole: "primary", arbiter: "fencing" }, result: "end_session" },
 ];
+
+const hasTerm: Conditions = { standing: "shared", term: "agreed" };
+/** A replica that cannot claim the term can take over only from a former primary that has none. */
+const yieldTerm: Table = [
+  { when: { ...hasTerm, peer: "replica", peerClaims: "not_now" }, result: "give_up_term" },
+  { when: { ...hasTerm, peer: "replica", witness: ["silent", "closed"] }, result: "give_up_term" },
+];
+
+/** A primary otherwise keeps its term, with which it can continue if the replica is lost before it takes over. */
+const stepDown: Table = [{ when: { ...hasTerm, peerClaims: "never" }, result: "give_up_term" }, ...yieldTerm];
 
 /** Once the replica has given up its grant, a former primary no longer needs it to start. */
 const reclaim: Table = [
@@ -157,6 +168,7 @@ const standby: Table = [
   { when: { server: ["writable", "exited", "hung"] }, result: "failed" },
   ...answer.slice(0, -1),
   ...reclaim,
+  ...yieldTerm,
   ...takeGrant,
   ...agreeOnTerm,
   // A restore can take longer than Pacemaker allows for a promotion.
@@ -217,6 +229,7 @@ const promote: Table = [
   // The standing is on disk before the first write.
   { when: { request: ["promote", "restore"] }, result: "mark_forced" },
   { when: { standing: "none" }, result: "mark_sole" },
+  { when: { ...hasTerm, witness: "won" }, isSafeguard: true, result: "mark_winner" },
   { when: { standing: ["shared", "replica"] }, isSafeguard: true, result: "mark_sole" },
   { when: { server: "stopped", clean: "yes" }, result: "start_primary" },
   { when: { server: "stopped" }, result: "start_standby" },
@@ -240,6 +253,7 @@ const demote: Table = [
   ...stopServer,
   { when: { ...newReplica, clean: "yes" }, result: "mark_shared" },
   { when: { peerSession: "shared", offer: ["none", "open"], clean: "yes" }, result: "offer_wal_end" },
+  ...stepDown,
   { when: { role: "primary" }, result: "become_standby" },
   ...publish,
   { when: {}, result: "done" },
@@ -255,6 +269,7 @@ const stop: Table = [
     result: "wait_a_moment",
   },
   ...stopServer,
+  ...stepDown,
   { when: { role: ["standby", "primary"] }, result: "become_stopped" },
   ...reclaim,
   { when: {}, result: "done" },
