@@ -21,6 +21,7 @@ export interface HostSnapshot {
       foreignPackets: number;
       strayPackets: number;
       unleasedPackets: number;
+      rules: { acceptedPackets: number; foreignPackets: number }[];
     };
   } | null;
 }

@@ -36,7 +36,7 @@ interface Counters {
 /** The kernel counters, summed over all hosts. */
 async function counters(): Promise<Counters> {
   const all = (await hosts()).flatMap(({ status }) => (status ? [status.traffic] : []));
-  const sum = (...names: (keyof (typeof all)[number])[]) =>
+  const sum = (...names: Exclude<keyof (typeof all)[number], "rules">[]) =>
     all.reduce((total, traffic) => total + names.reduce((part, name) => part + traffic[name], 0), 0);
   return {
     own: sum("acceptedPackets", "drainedPackets", "strayPackets", "unleasedPackets"),
@@ -45,8 +45,27 @@ async function counters(): Promise<Counters> {
   };
 }
 
+/** For each host, the frames that it has seen for ports without a rule. */
+async function framesWithoutRule(): Promise<number[]> {
+  const seen = (flow: { acceptedPackets: number; foreignPackets: number }) =>
+    flow.acceptedPackets + flow.foreignPackets;
+  return (await hosts()).map(({ status }) =>
+    status ? status.traffic.rules.reduce((left, rule) => left - seen(rule), seen(status.traffic)) : 0,
+  );
+}
+
+/** A busy host's report can stay the same for seconds. One that has counted a later frame has also counted the earlier ones. */
+async function awaitFreshReports(): Promise<void> {
+  const before = await framesWithoutRule();
+  await inNode("client", ["bash", "-c", `echo >/dev/udp/${vip}/9`]);
+  await until("every host to report the client's last frame", async () =>
+    (await framesWithoutRule()).every((count, index) => count > (before[index] ?? 0)) ? true : null,
+  );
+}
+
 /** Waits until two consecutive readings agree, so that no frames are in flight. */
-function settled(): Promise<Counters> {
+async function settled(): Promise<Counters> {
+  await awaitFreshReports();
   let before = "";
   return until("the counters to settle", async () => {
     await new Promise((resolve) => setTimeout(resolve, 1000));
