@@ -1,5 +1,6 @@
 /** Visits every reachable state of a replicated pair under the given rules, and checks the invariants. */
 import { decider, type Rules } from "@bulkhead/core/mscs/replication";
+import { Edges, type Target } from "./edges.ts";
 import { type EventKind, powerLoss, type Setup } from "./events.ts";
 import { observe, type SimNode } from "./node.ts";
 import { canCommit, isMember, pairSimulation, type SimPair } from "./pair.ts";
@@ -88,17 +89,14 @@ function recoveriesOf(setup: Setup): Recovery[] {
   ];
 }
 
-interface Visited extends SimPair {
+interface Visited extends SimPair, Target {
+  index: number;
   parent: Visited | null;
   event: string;
   /** The event was the parent's peer's, which is this state's node. */
   isMirrored: boolean;
-  /** The states that lead here without a fault. */
-  usual: Visited[];
-  witness: Visited[];
-  return: Visited[];
   /** The states in which only its node, or only its peer, is left. Without the vote, a node stops as if it were off. */
-  alone: [Visited?, Visited?];
+  alone: [Visited | null, Visited | null];
 }
 
 function traceOf(last: Visited): string[] {
@@ -111,10 +109,10 @@ function traceOf(last: Visited): string[] {
   });
 }
 
-function statesThatRecover(all: readonly Visited[], { through, goal }: Recovery): Set<Visited> {
+function statesThatRecover(all: readonly Visited[], edges: Edges, { through, goal }: Recovery): Set<Visited> {
   const recovers = new Set(all.filter((state) => holdsForEither(state, goal)));
   for (const state of recovers)
-    for (const kind of through) if (kind !== "fault") for (const source of state[kind]) recovers.add(source);
+    for (const source of edges.sourcesOf(state, through)) recovers.add(all[source] ?? state);
   return recovers;
 }
 
@@ -131,6 +129,8 @@ export function explore(rules: Rules, setup: Setup): Exploration {
   const simulation = pairSimulation(rules, setup);
   const forbidden = forbiddenStates(setup);
   const all: Visited[] = [];
+  // Only those that are no faults.
+  const edges = new Edges();
   const known: Map<number, Visited>[] = [];
 
   /** A pair and its mirror image are the same state. */
@@ -143,15 +143,14 @@ export function explore(rules: Rules, setup: Setup): Exploration {
     const found = known[row]?.get(key);
     if (found) return found;
     const state: Visited = {
+      index: all.length,
       node,
       peer,
       parent,
       event,
       isMirrored,
-      usual: [],
-      witness: [],
-      return: [],
-      alone: [],
+      lastEdge: -1,
+      alone: [null, null],
     };
     known[row]?.set(key, state);
     all.push(state);
@@ -169,7 +168,7 @@ export function explore(rules: Rules, setup: Setup): Exploration {
         const next = enter(pair, { parent: state, event, isMirrored: side !== state });
         if (event === powerLoss) state.alone[side === state ? 1 : 0] = next;
         if (kind === "fault") return;
-        next[kind].push(state);
+        edges.add(state.index, kind, next);
         queue.add(next);
       });
     visited += 1;
@@ -180,7 +179,7 @@ export function explore(rules: Rules, setup: Setup): Exploration {
   const split = splitter(rules, setup);
   for (const recovery of recoveriesOf(setup)) {
     const { name, from, afterSplit } = recovery;
-    const recovers = statesThatRecover(all, recovery);
+    const recovers = statesThatRecover(all, edges, recovery);
     const stuck = all.find((state) => !recovers.has(state) && holdsForEither(state, from));
     if (stuck) return { states: all.length, violation: name, trace: traceOf(stuck) };
     const outvoted =
