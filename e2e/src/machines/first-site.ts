@@ -46,7 +46,7 @@ export async function prepareMachine(node: string, suite: string): Promise<void>
 
 export async function prepareServers(): Promise<void> {
   await Promise.all(front.map(setUpWebServer));
-  for (const step of [/install \S+ postgresql$/, /disable postgresql/, /pg_hba/])
+  for (const step of [/install (--\S+ )+postgresql$/, /disable postgresql/, /pg_hba/])
     await Promise.all(pair.map((node) => expectSuccess(runInTerminal(node, command(step)))));
 }
 
