@@ -46,6 +46,11 @@ jobs:
         with:
           node-version: 24
           package-manager-cache: false
+      # Two slices install other versions of PostgreSQL with it.
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+          generate-run-shell: false
       # The lab needs root for its namespaces and system packages.
       - run: sudo env "PATH=$PATH" CI=true BULKHEAD_CI=1 npm test -- --long --only "$SLICE"
         env:

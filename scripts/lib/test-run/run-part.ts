@@ -30,7 +30,8 @@ export async function runPart(run: TestRun, part: Part, isCi: boolean): Promise<
   const isUnexpected = (skip: string): boolean => !isAllowedSkip(part.name, skip);
   const isComplete = tally.passed > 0 && !tally.skipped.some(isUnexpected);
   const result = tally.failed.length > 0 ? "failed" : isComplete ? "passed" : "skipped";
-  if (isCi) tally.failSkipped(isUnexpected);
+  // After a failure, the tests that it has skipped would only bury it.
+  if (isCi && result !== "failed") tally.failSkipped(isUnexpected);
   return { name: part.name, result, seconds: (performance.now() - begin) / 1000 };
 }
 

@@ -209,7 +209,8 @@ export const slices: readonly Slice[] = [
   variants("long-simulation", "Simulations and fuzzers at full size", { project: "simulation" }),
   variants("long-exploration", "Exhaustive simulations with every setting", {
     project: "exploration",
-    names: "(?!finds a)",
+    // CI runs the second kind.
+    names: "(?!finds a|never has two primaries)",
   }),
   variants("long-safeguards", "Exhaustive simulations with each safety rule removed", {
     project: "exploration",
