@@ -52,6 +52,12 @@ async function expectEveryCommit() {
       .toBe(`${acknowledged}`);
 }
 
+/** The stop waits for the primary to continue alone. */
+async function stopReplica() {
+  const record = () => primary.call("monitor").then(() => primary.attribute("record"));
+  await Promise.all([call(replica, "stop"), expect.poll(record, { timeout: 120_000 }).toMatch(/^sole /)]);
+}
+
 async function switchOver() {
   await call(primary, "demote");
   await call(replica, "promote");
@@ -70,7 +76,6 @@ const takeSnapshot = (node: ReplicatedNode) =>
 async function cutPower(restored?: ReplicatedNode) {
   await Promise.all([primary.losePower(), replica.losePower()]);
   if (restored) await run(restored, "rm -r data; mv snapshot data");
-  // The node with the older data doesn't find its peer at first.
   await call(primary, "start");
   await call(replica, "start");
 }
@@ -136,10 +141,7 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL after a bad history", { tim
   });
 
   it("finds a snapshot from a time without a replica, two timelines ago", { tags: "long" }, async () => {
-    await Promise.all([
-      call(replica, "stop"),
-      afterChecks(() => primary.attribute("record")).toMatch(/^sole /),
-    ]);
+    await stopReplica();
     await takeSnapshot(primary);
     await call(replica, "start");
     await synchronous();
@@ -147,6 +149,18 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL after a bad history", { tim
     await switchOver();
     await commit();
     await cutPower(primary);
+    await expectTakeover();
+  });
+
+  it("finds a snapshot while the replica is stopped for maintenance", { tags: "long" }, async () => {
+    await takeSnapshot(primary);
+    await commit();
+    await stopReplica();
+    await primary.losePower();
+    await run(primary, "rm -r data; mv snapshot data");
+    await call(primary, "start");
+    await expectRefusal(primary);
+    await call(replica, "start");
     await expectTakeover();
   });
 
@@ -166,10 +180,7 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL after a bad history", { tim
   it("waits if the other node has been the primary since, and advises only that one", {
     tags: "long",
   }, async () => {
-    await Promise.all([
-      call(replica, "stop"),
-      afterChecks(() => primary.attribute("record")).toMatch(/^sole /),
-    ]);
+    await stopReplica();
     await takeSnapshot(primary);
     await call(replica, "start");
     await synchronous();

@@ -8,17 +8,16 @@ last_record=''
 recall_last_record() { recall last_record last-record; }
 forget_last_record() { forget last-record; }
 
-# Beside a primary, the position would be outdated at once.
 note_last_record() {
   local found
-  [ "$peer_role" != primary ] && [ -z "$unusable$disk_fault" ] && { is_holder || [ "$standing" = replica ]; } ||
-    { forget_last_record; return 0; }
+  [ -z "$unusable$disk_fault" ] && { is_holder || [ "$standing" = replica ]; } || { forget_last_record; return 0; }
   found=$(find_last_record 2>/dev/null)
   [ -n "$found" ] || log_event "cannot compare the WAL with that of $peer: $programs/pg_waldump is missing, or finds no record"
   echo "${found:-unknown}" >"$state/last-record"
 }
 
-# A node that has been running all along looks only if its peer has, so that failovers and moves take no longer.
+# A node that has been running all along looks only if its peer has, so that failovers and moves take no longer. Beside
+# a primary, its position would be outdated at once.
 answer_last_record() {
   case "$peer_role:$peer_last_record" in
     primary:*) forget_last_record ;;
