@@ -172,7 +172,7 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL after a bad history", { tim
     await call(primary, "start");
     await Promise.all([
       expectRefusal(primary),
-      afterChecks(() => replica.attribute("record")).toMatch(/:\d+$/),
+      afterChecks(() => replica.attribute("record")).toMatch(/ \d+:\d+ /),
     ]);
     await expectTakeover();
   });
