@@ -1,6 +1,8 @@
 /** The steps that an admin takes from bare machines to a running fleet, with their expected results. */
+
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
+import { shellWord } from "@bulkhead/core/fleet";
 import { expect } from "vitest";
 import { applyEdited, snapshot, steadyTraffic, waitUntilOffline, webHosts } from "../fleet.ts";
 import {
@@ -88,7 +90,7 @@ export function runInTerminal(node: string, line: string, answer = ""): Promise<
     .join("; ");
   const terminal = `script --quiet --flush --return --command "$1" ${screen}`;
   const script = `{ ${person}; } | ${terminal}; code=$?; rm -f ${screen}; exit $code`;
-  const argv = ["sh", "-c", script, "-", `bash --norc -c '${asRoot}'`];
+  const argv = ["sh", "-c", script, "-", `bash --norc -c ${shellWord(asRoot)}`];
   return inNodeWith(node, argv, { input: `${answer}\n`, timeoutMs: terminalLimitMs });
 }
 
