@@ -20,7 +20,7 @@ export type Ledger = ReadonlyMap<string, LedgerEntry>;
 
 export const dirtyMark = "-dirty";
 
-/** What a slice takes on average. */
+/** The average duration of a slice. */
 const usualMinutes = 7;
 
 export function readLedger(file: string): Ledger {

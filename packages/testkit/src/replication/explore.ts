@@ -116,7 +116,7 @@ function statesThatRecover(all: readonly Visited[], edges: Edges, { through, goa
   return recovers;
 }
 
-/** What a split can leave. If both nodes or neither ask for the vote, either can get it. */
+/** The possible states after a split. If both nodes or neither ask for the vote, either node can get it. */
 function splitter(rules: Rules, { arbiter }: Setup): (state: Visited) => Visited[] {
   const decide = decider("vote", rules);
   return ({ node, peer, alone }) => {
