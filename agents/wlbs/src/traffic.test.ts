@@ -24,3 +24,12 @@ test("a rule that is removed and re-added keeps its count, as do bucket groups",
   expect(sum.total.rules).toMatchObject([{ name: "web", acceptedPackets: 9 }]);
   expect(sum.total.bucketGroups).toEqual([1, 4]);
 });
+
+test("does not take the subtraction of strays for a reset", () => {
+  const totals = new TrafficTotals();
+  totals.update({ ...noTraffic, drainedPackets: 1003, strayPackets: 10 });
+  totals.update({ ...noTraffic, drainedPackets: 1000, strayPackets: 13 });
+  expect(totals.total.drainedPackets).toBe(1003);
+  totals.update({ ...noTraffic, drainedPackets: 1005, strayPackets: 13 });
+  expect(totals.total.drainedPackets).toBe(1008);
+});

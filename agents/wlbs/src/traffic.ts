@@ -10,12 +10,14 @@ export class TrafficTotals {
   #current: FlatCounters = new Map();
   #total: TrafficCounters = noTraffic;
 
-  /** A counter that is lower than at the last reading has been reset. */
+  /** A counter that is lower than at the last reading has been reset, or has had new strays subtracted, which are read separately. */
   update(reading: TrafficCounters): void {
     const fresh = flatten(reading);
+    const hasNewStrays = reading.strayPackets > (this.#current.get("strayPackets") ?? 0);
     for (const [path, last] of this.#current) {
-      if ((fresh.get(path) ?? 0) < last)
-        this.#carriedOver.set(path, (this.#carriedOver.get(path) ?? 0) + last);
+      const now = fresh.get(path) ?? 0;
+      if (now < last)
+        this.#carriedOver.set(path, (this.#carriedOver.get(path) ?? 0) + last - (hasNewStrays ? now : 0));
     }
     this.#current = fresh;
     this.#total = this.#carriedOver.size === 0 ? reading : addCarriedOver(reading, this.#carriedOver);

@@ -93,6 +93,21 @@ describe.skipIf(!canBuildSegments())("two hosts", () => {
     ]);
   });
 
+  test("a host counts every packet after it has had strays, and then no buckets", async () => {
+    const use = (table: DataPlane["tables"][number]) =>
+      put((host) => ({ rules: [planeRule({ name: "kept" })], tables: [host === 1 ? table : tables.none] }));
+    const send = (port: string, flags: string) =>
+      sendRaw(client, vip4, { protocol: 6, payload: `${port}0050000000010000000150${flags}ffff00000000` });
+    const count = async () => (await counters())[0]!.traffic.rules[0]!.acceptedPackets;
+    await use(tables.all);
+    // Two ACKs of an unknown connection, and a SYN.
+    for (const flags of ["10", "10", "02"]) send("9c41", flags);
+    await expect.poll(count).toBe(1);
+    for (const table of [tables.draining, tables.none, tables.all]) await use(table);
+    send("9c42", "02");
+    await expect.poll(count).toBe(2);
+  });
+
   test.each(["single", "none", "network"] as const)(
     "the fast path computes the same bucket as core, affinity %s",
     async (affinity) => {

@@ -3,7 +3,7 @@
  * Pure.
  */
 
-import { countText, digest, flowOf, type RenderContext, type Target, targetsOf } from "./context.ts";
+import { countText, digest, flowOf, flowsOf, type RenderContext, type Target, targetsOf } from "./context.ts";
 import { fastPathLines } from "./fast-path.ts";
 import { acceptText, destinationCheckLines, dropText, flowChain, leaseText } from "./flow-chains.ts";
 import { fragmentChain } from "./fragments.ts";
@@ -19,6 +19,7 @@ export function renderIngress(context: RenderContext): void {
   const { netdev, plane } = context;
   const targets = targetsOf(plane);
   for (const vip of targets) declareTarget(context, vip);
+  declareCounters(context);
   const others = [...beatLines(context), ...probeLines(context), ...neighborLines(context)];
   const forVips = [...fastPathLines(context, targets), ...dispatchLines(targets)];
   netdev.chain("in", [...(plane.filteredPorts ? [] : forVips), ...others], ingressHook(plane.interface));
@@ -27,6 +28,12 @@ export function renderIngress(context: RenderContext): void {
     const toBridge = `ether daddr ${context.facts.mac} meta pkttype set host`;
     netdev.chain(`port_${digest(port)}`, [toBridge, ...forVips], ingressHook(port));
   }
+}
+
+/** A counter stays while no rule uses it. If it began again at zero, the strays of its earlier packets would still be subtracted. */
+function declareCounters(context: RenderContext): void {
+  for (const flow of flowsOf(context.plane))
+    for (const kind of ["a", "d", "f"] as const) countText(context, context.netdev, { flow, kind });
 }
 
 function ingressHook(device: string): string {
