@@ -19,6 +19,10 @@ function bootDelay(tokenMs: number): string {
 /** Servers run in Pacemaker's unit, which systemd would stop when the kernel kills one of their processes. */
 const surviveOutOfMemory = "OOMPolicy=continue";
 
+const stateDirectory = "/run/resource-agents";
+/** A takeover must write the resource agents' state although /run is full. A mount would hide the state of running resources. */
+const reserveState = `ExecStartPre=-/bin/sh -c 'rmdir ${stateDirectory} 2>/dev/null; mkdir -m 1755 ${stateDirectory} 2>/dev/null || exit 0; mount -t tmpfs -o mode=1755,nosuid,nodev bulkhead ${stateDirectory} && { ! command -v restorecon >/dev/null || restorecon ${stateDirectory}; }'`;
+
 export async function writeDropIns(
   { paths, runner }: { paths: ClusterPaths; runner: PacemakerRunner },
   tokenMs: number,
@@ -27,7 +31,7 @@ export async function writeDropIns(
     writeIfChanged(path, `${corosyncConfHeader}\n[Service]\n${line}\n`, 0o644);
   const changes = [
     await write(paths.corosyncDropIn, bootDelay(tokenMs)),
-    await write(paths.pacemakerDropIn, surviveOutOfMemory),
+    await write(paths.pacemakerDropIn, `${surviveOutOfMemory}\n${reserveState}`),
   ];
   if (changes.includes(true)) await runner.units.reload();
 }
