@@ -165,6 +165,7 @@ function createMemberTracker(parts: {
       await enforcePause({ node, actions: runner.actions }, view);
       // Clearing a failure may take seconds, and the tracker must keep reporting meanwhile.
       void retryStarts(active, view);
+      if (active !== null) void member().commandRunner.removeLeftPins(view);
       await watchTrials(active, member().servers.describe(view));
       if (active !== null) await tools.corosyncConf.advance();
       await superviseQdevice(tools, active);

@@ -6,25 +6,16 @@ import {
   type ReplicatedNodes,
   replicatedNodes,
 } from "./testing/replicated-nodes.ts";
+import { call, run, sql, takeSnapshot } from "./testing/replicated-steps.ts";
 
 let nodes: ReplicatedNodes;
 let primary: ReplicatedNode;
 let replica: ReplicatedNode;
 let acknowledged = 0;
 
-const sql = (node: ReplicatedNode, statements: string) =>
-  node.admin(`psql -XqAt <<'END'\n${statements}\nEND`);
 const change = async (statements: string) => expect(await sql(primary, statements)).toBe("");
-const run = async (node: ReplicatedNode, script: string) => expect(await node.admin(script)).toBe("");
 const copies = async () => Number(await replica.admin("ls | grep -c ^data.old"));
 const swapRoles = () => ([primary, replica] = [replica, primary]);
-
-async function call(node: ReplicatedNode, ...actions: string[]) {
-  for (const action of actions) {
-    const { code, output } = await node.call(action);
-    expect(code, `${action}: ${output}`).toBe(0);
-  }
-}
 
 const afterChecks = (read: () => unknown) =>
   expect.poll(
@@ -64,14 +55,6 @@ async function switchOver() {
   swapRoles();
   await synchronous();
 }
-
-/** The processes are stopped meanwhile, so that the copy is that of one moment. */
-const takeSnapshot = (node: ReplicatedNode) =>
-  run(
-    node,
-    `pid=$(head -1 data/postmaster.pid); kill -STOP $pid; all="$pid $(cat /proc/$pid/task/$pid/children)"
-    kill -STOP $all 2>/dev/null || :; cp -a data snapshot; kill -CONT $all 2>/dev/null || :`,
-  );
 
 async function cutPower(restored?: ReplicatedNode) {
   await Promise.all([primary.losePower(), replica.losePower()]);

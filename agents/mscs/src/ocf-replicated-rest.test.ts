@@ -97,6 +97,16 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL at rest", { timeout: 120_00
     }).toEqual({ code: 8, isFull: false });
   });
 
+  it("reports a commit to the witness", async () => {
+    const position = await sql(
+      "first",
+      "INSERT INTO ledger VALUES (0); SELECT pg_current_wal_flush_lsn() - '0/0'",
+      "template1",
+    );
+    const known = async () => Number((await witness.ask("data", "read sql.db - db-1 wal=-")).split(" ")[2]);
+    await soon(known).toBeGreaterThanOrEqual(Number(position));
+  });
+
   it("offers a rest after every check, so that a watcher that was late keeps its session", async () => {
     watchers.get("first")?.kill("SIGSTOP");
     onTestFinished(() => void watchers.get("first")?.kill("SIGCONT"));

@@ -12,7 +12,7 @@ import {
 import { type TermWitness, termWitness } from "./testing/term-witness.ts";
 
 const [address, address6] = ["10.0.0.50", "fd00::50"];
-const failedPromoted = 9;
+const promoted = 8;
 
 describe.skipIf(!canRunNodes)("replicated PostgreSQL with the witness's term", { timeout: 300_000 }, () => {
   let nodes: ReplicatedNodes;
@@ -163,7 +163,7 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL with the witness's term", {
     await call(second, "promote");
     expect(await sql(second, "INSERT INTO ledger VALUES (2)")).toBe("");
     await eventually(answeredFamilies).toBe("0 0");
-    await eventually(async () => (await first.call("monitor")).code).toBe(failedPromoted);
+    await eventually(async () => [(await first.call("monitor")).code, first.score()]).toEqual([promoted, ""]);
     await call(first, "demote");
     expect(asksForVote()).toEqual([2]);
     expect(await unacknowledged).not.toMatch(/^acknowledged/m);

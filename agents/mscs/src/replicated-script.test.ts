@@ -108,6 +108,7 @@ it("writes each state file only in the file that lists it", () => {
     const code = text.replace(/^\s*#.*/gm, "");
     const written = [
       ...found(code, new RegExp(`(?:>|\\bmv \\S+ |\\brm -f )"\\$state"?/(${state})`, "g")),
+      ...found(code, new RegExp(`\\bremember(?:_flag)? "?(${state})`, "g")),
       ...words(code, /\bforget ([a-z -]+)/g),
       ...found(code, /\b(?:has_lasted|is_due|lasts) ([a-z-]+)/g).map((timer) => `since-${timer}`),
       ...found(code, /\blasts ([a-z-]+)/g).map((timer) => `value-${timer}`),
@@ -119,6 +120,13 @@ it("writes each state file only in the file that lists it", () => {
     return listed;
   });
   expect(repeated(lists.flat())).toEqual([]);
+});
+
+it("looks at the result of every write to a state file", () => {
+  // Pipes and locks have no content.
+  const write = /(?<![<89])>"\$state\/[^"]*"(?![^&|]*(?:&&|\|\|))/;
+  const lines = files.flatMap(({ file }) => read(file).split("\n"));
+  expect(lines.filter((line) => write.test(line))).toEqual([]);
 });
 
 const hasShellCheck = spawnSync("shellcheck", ["--version"]).status === 0;

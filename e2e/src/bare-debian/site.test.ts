@@ -66,7 +66,12 @@ import {
   whileWriting,
 } from "../replicated/pair.ts";
 import { waitForRest } from "../replicated/rest.ts";
-import { restoreToPointInTime, returnInWrongOrder } from "../replicated/scenarios.ts";
+import {
+  restoreToPointInTime,
+  returnInWrongOrder,
+  returnOnlyReplica,
+  stallOnlyDisk,
+} from "../replicated/scenarios.ts";
 import { data, installed, lab, until, vip } from "../system.ts";
 import { changeToken } from "../timing-change.ts";
 
@@ -301,6 +306,12 @@ describe.skipIf(!hasRelease)(suite, () => {
 
     it("an outdated replica stays read-only until the primary is back", () => returnInWrongOrder(pauseNode));
 
+    it("the replica continues with the witness after both nodes have lost power", async () => {
+      await returnOnlyReplica();
+      for (const node of pair)
+        expect(await sh(node, "findmnt -no SOURCE /run/resource-agents")).toBe("bulkhead");
+    });
+
     it("the database is restored to a point in time", async () => {
       await saveSettings();
       onTestFinished(restoreSettings);
@@ -322,6 +333,8 @@ describe.skipIf(!hasRelease)(suite, () => {
       );
       expect(await owner()).toBe(replica);
     });
+
+    it("the same node leaves the pair if Pacemaker hangs on that disk too", () => stallOnlyDisk("/mnt"));
 
     it("the controller is restored on another machine, which then manages the fleet", async () => {
       await restoreElsewhere(controller, "client", await currentPackage);

@@ -1,18 +1,23 @@
 /** The scenarios of a replicated pair that run both on this machine's system and on bare Debian. */
 import { expect } from "vitest";
-import { bulkhead } from "../system.ts";
+import { owner } from "../fleet.ts";
+import { bulkhead, lab } from "../system.ts";
 import { asAdmin, commits, configure, reload, rows, scratch } from "./admin.ts";
+import { putPacemakerOnDataDisk } from "./one-disk.ts";
 import {
   heal,
   isReadOnly,
   lose,
   mscs,
   needs,
+  nextWrite,
   nodes,
   patience,
   problems,
   protectedPair,
+  sh,
   sql,
+  whileWriting,
 } from "./pair.ts";
 
 /** Leaves the replica running alone, without a row that the lost primary has acknowledged. */
@@ -38,6 +43,37 @@ export async function returnInWrongOrder(removeReplica: typeof lose): Promise<vo
   await heal(primary);
   expect((await protectedPair()).primary).toBe(primary);
   expect(await rows(primary, "waited")).toBe("1");
+}
+
+/** Both nodes lose power, and the primary stays off until clients are served. */
+export async function returnOnlyReplica(): Promise<void> {
+  const { primary, replica } = await protectedPair();
+  await whileWriting(async () => {
+    await Promise.all(nodes.map((node) => lab({ verb: "kill", node })));
+    await heal(replica);
+  });
+  await heal(primary);
+  expect((await protectedPair()).primary).toBe(replica);
+}
+
+/** The replica becomes a primary whose Pacemaker is on the same disk as its WAL. That disk stalls until clients are served. */
+export async function stallOnlyDisk(mountPoint: string): Promise<void> {
+  const { primary: healthy, replica: sick } = await protectedPair();
+  await putPacemakerOnDataDisk(sick, mountPoint);
+  await protectedPair();
+  await mscs("move", "data:sql", "--to", sick);
+  await protectedPair();
+  await whileWriting(async () => {
+    await sh(sick, `fsfreeze --freeze ${mountPoint}`);
+    try {
+      await expect.poll(owner, patience).toBe(healthy);
+      await nextWrite();
+    } finally {
+      await sh(sick, `fsfreeze --unfreeze ${mountPoint}`);
+    }
+  });
+  expect((await protectedPair()).primary).toBe(healthy);
+  expect(await sh(sick, "journalctl -b -t 'replicated-postgresql(sql.db)'")).toContain("left the pair");
 }
 
 /** Needs `saveSettings` before, and `restoreSettings` afterward. */

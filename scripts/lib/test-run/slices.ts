@@ -295,6 +295,10 @@ export const slices: readonly Slice[] = [
     files: ["replicated"],
     names: "bad input",
   }),
+  slice("replica-unfenced", "Bans and failed steps of a replicated pair", {
+    ...replicatedLab,
+    files: ["unfenced"],
+  }),
   ...halves("replica-admin", "An admin's work on a replicated pair", {
     ...replicatedLab,
     files: ["admin", "differences"],

@@ -9,13 +9,19 @@ connection=''
 
 # Both nodes derive the same password from Corosync's key, so it is never sent or stored in the CIB.
 password() {
-  { echo "bulkhead replication $instance"; cat "$corosync_key"; } | sha256sum | cut -c 1-64
+  local digest
+  digest=$(echo "bulkhead replication $instance" | cat - "$corosync_key" | sha256sum) || return
+  # Without the key, anybody could derive it.
+  [ "$digest" != "$(echo "bulkhead replication $instance" | sha256sum)" ] && echo "${digest%% *}"
 }
 
 write_password_file() {
+  local secret
   [ ! "$state/pgpass" -nt "$corosync_key" ] || return 0
-  (umask 077; printf '*:*:*:%s:%s\n' "$replication_user" "$(password)" >"$state/pgpass.$$")
-  chown "$OCF_RESKEY_user" "$state/pgpass.$$" && mv "$state/pgpass.$$" "$state/pgpass"
+  secret=$(password) || return
+  (umask 077; printf '*:*:*:%s:%s\n' "$replication_user" "$secret" >"$state/pgpass.$$") &&
+    chown "$OCF_RESKEY_user" "$state/pgpass.$$" && mv "$state/pgpass.$$" "$state/pgpass" ||
+    { rm -f "$state/pgpass.$$"; note_failed_write; }
 }
 
 # Sets $connection. If a heartbeat network fails, libpq tries the next one after two seconds.
@@ -47,7 +53,7 @@ admit_replica() {
     { set_need "The replication user cannot be set up on $me: $(words)"; return 1; }
   # Before version 16, pg_rewind sees a promotion only after the next checkpoint.
   [ -e "$state/prepared" ] || in_background query 3600 CHECKPOINT
-  echo "$hba" >"$state/prepared"
+  remember prepared "$hba"
   reload_server
 }
 
@@ -56,7 +62,7 @@ forget_admission() { forget prepared; }
 # The functions are those that pg_rewind needs. psql hashes the password, so the server never sees it.
 create_user() {
   local secret
-  secret=$(password)
+  secret=$(password) || return
   printf '%s\n' "$secret" "$secret" | as_user PGOPTIONS="$session_options -c synchronous_commit=local -c password_encryption=scram-sha-256" \
     timeout 10 setsid -w "$programs/psql" -XqAt -v ON_ERROR_STOP=1 -h "$(place)" -p "$OCF_RESKEY_port" -U "$OCF_RESKEY_user" -d postgres \
     -c "DO \$\$ BEGIN CREATE ROLE $replication_user; EXCEPTION WHEN duplicate_object THEN END \$\$;

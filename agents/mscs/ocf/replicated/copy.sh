@@ -55,8 +55,8 @@ copy() {
   fresh=$data.bulkhead-copy
   [ "$content" = empty ] && kept=$data.empty || kept=$data.old
   check_copy
-  case "$standing" in none | damaged) ;; *) mark_stale || retry_later ;; esac
-  end_session
+  case "$standing" in none | damaged) ;; *) mark_stale || give_up "$failure on $me. Check its disk." ;; esac
+  end_session || give_up "$failure on $me. Check its disk."
   note_copying
   forget_need
   stop_server
@@ -69,7 +69,7 @@ copy() {
     give_up "Copying the database from $peer to $me failed: $(echo "$said" | grep -m 1 'error: ' || words)"
   fi
   [ "$peer_standing" = forced ] && descent=$peer_token || descent=-
-  (mark_copy "$fresh" "$descent") || retry_later
+  (mark_copy "$fresh" "$descent") || give_up "Cannot write to $fresh on $me. Check its disk."
   # A server that was started in the meantime must not keep running in the renamed directory.
   stop_server
   kept=$kept-$(date -u +%Y%m%d-%H%M%S)
@@ -78,8 +78,8 @@ copy() {
     log_event "kept the previous data directory as $kept"
   fi
   capture each_tablespace install_tablespace || give_up "Cannot move a new tablespace into place on $me: $(words)"
-  mv -T "$fresh" "$data" && sync "${data%/*}/" || retry_later
-  [ ! -d "$data.rewinding" ] || rmdir "$data.rewinding"
+  mv -T "$fresh" "$data" && sync "${data%/*}/" && { [ ! -d "$data.rewinding" ] || rmdir "$data.rewinding"; } ||
+    give_up "Cannot move $fresh into place on $me. Check its disk."
   forget_recopy
   forget_detachment
   log_event "copied the database from $peer"

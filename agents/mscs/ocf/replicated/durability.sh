@@ -25,17 +25,22 @@ check_durability() {
     # If the server answers, only the test's own file is inaccessible.
     read-only:* | broken:* | denied:) cause="cannot be written to ($write_error)" ;;
   esac
-  [ -z "$1" ] || echo "$1" >"$state/durable"
+  [ -z "$1" ] || remember durable "$1"
   recall durable durable
   if [ -n "$cause" ] || [ "$is_wal_awaited" = t ]; then time_stall "at $durable"; else time_stall ''; fi
   # A stall can keep the server from starting, which must not read as progress.
   if [ -z "$cause" ] || { [ -n "$1" ] && [ "$stalled" -lt "$stall_limit" ]; }; then
     forget disk-fault
   elif [ "$stalled" -ge "$stall_limit" ]; then
-    echo "The disk of $data on $me $cause. Check that disk, and look for errors with: journalctl -k" >"$state/disk-fault"
+    remember disk-fault "The disk of $data on $me $cause. Check that disk, and look for errors with: journalctl -k"
   fi
   recall_disk_fault
   test_writes_if_due
+}
+
+is_stall_timed() {
+  local timed
+  [ -s "$symptoms-stall" ] && read -r _ timed <"$symptoms-stall" && [ -n "$timed" ]
 }
 
 test_writes_if_due() {
@@ -44,8 +49,8 @@ test_writes_if_due() {
 
 # Without a replica that is ready, nothing would be gained by stopping a server that waits for its disk.
 check_handover() {
-  if [ "$stalled" -ge "$handover_after" ] && [ "$standing:$peer_ready" = shared:yes ]; then
-    : >"$state/handover"
+  if { [ "$stalled" -ge "$handover_after" ] || has_refused_logins; } && [ "$standing:$peer_ready" = shared:yes ]; then
+    remember_flag handover
     set_server hung
   else
     forget_handover

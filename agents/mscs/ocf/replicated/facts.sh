@@ -1,9 +1,9 @@
 # Observes the node, and reduces that to the facts in packages/core/src/mscs/replication/facts.ts.
 
 fact_role='' fact_standing='' fact_content='' fact_mode='' fact_request='' fact_waited='' fact_history=''
-fact_record='' fact_membership='' fact_lineage='' fact_peer_wal=''
+fact_record='' fact_membership='' fact_lineage='' fact_peer_wal='' fact_witness_wal='' fact_peer_may_lack=''
 fact_peer='' fact_peer_role='' fact_peer_content='' fact_peer_ready='' fact_peer_node=''
-fact_server='' fact_startable='' fact_clean='' fact_launch='' fact_wal_end=''
+fact_server='' fact_aborted='' fact_startable='' fact_clean='' fact_launch='' fact_wal_end=''
 fact_session='' fact_peer_offer='' fact_grant=''
 fact_peer_session='' fact_offer='' fact_awaited='' fact_steering='' fact_stream='' fact_barrier=''
 fact_arbiter='' fact_term='' fact_peer_term='' fact_peer_claims='' fact_witness='' fact_quorum=''
@@ -12,18 +12,20 @@ observe() {
   locate
   read_members
   read_standing
+  load_stored_term || withhold_record
   read_records
   recall_results
   recall_start_error
   recall_disk_fault
   check_space
   observe_server
+  return 0
 }
 
 # derive_facts TABLE BEGAN: runs before every decision, so it starts no program.
 derive_facts() {
   fact_role=$role fact_standing=$standing fact_content=$content fact_history=$history
-  fact_server=$server fact_clean=$is_clean fact_launch=$launch
+  fact_server=$server fact_aborted=$is_aborted fact_clean=$is_clean fact_launch=$launch
   [ "${OCF_RESKEY_synchronous:-yes}" = yes ] && fact_mode=synchronous || fact_mode=asynchronous
   [ -n "$wal_end" ] && fact_wal_end=known || fact_wal_end=unknown
   is_startable && fact_startable=yes || fact_startable=no
@@ -32,6 +34,7 @@ derive_facts() {
   derive_term_facts "$1"
   derive_record_facts
   derive_peer_wal
+  derive_witness_wal
   derive_replica_facts
   derive_primary_facts
 }
@@ -74,7 +77,7 @@ derive_term_facts() {
   recall_term
   fact_arbiter=$arbiter fact_term=$term_state fact_quorum=$quorum
   case "${peer_term:--}" in -) fact_peer_term=none ;; "$term") fact_peer_term=same ;; *) fact_peer_term=other ;; esac
-  [ "$peer_claims" = yes ] && fact_peer_claims=yes || fact_peer_claims=not_now
+  case "$peer_claims" in yes | soon) fact_peer_claims=$peer_claims ;; *) fact_peer_claims=not_now ;; esac
   [ -e "$state/peer-claims" ] || fact_peer_claims=never
   # A takeover asks again, whatever the last poll has found.
   case "$1" in primary | promote) use_answer "$claim_reply" ;; *) recall_answer ;; esac
@@ -84,6 +87,7 @@ derive_term_facts() {
 derive_record_facts() {
   fact_peer=$peer_standing fact_peer_role=${peer_role:-stopped} fact_peer_content=${peer_content:--}
   fact_peer_ready=${peer_ready:-no} fact_peer_node=$peer_node
+  [ "$peer_origin" = rebooted ] && fact_peer_may_lack=yes || fact_peer_may_lack=no
   compose_record
   case "$peer_standing:$published" in
     unknown:* | "$peer_standing:$record") fact_record=current ;;
@@ -114,6 +118,16 @@ derive_peer_wal() {
       esac
       ;;
   esac
+}
+
+derive_witness_wal() {
+  fact_witness_wal=unknown
+  # A backup is older on purpose.
+  [ -n "$last_record_end" ] && ! is_restoring || return 0
+  use_answer "$claim_reply"
+  [ -n "$witness_wal" ] || recall_answer
+  case "$witness_wal" in '' | *[!0-9]*) return ;; esac
+  [ "$witness_wal" -gt "$last_record_end" ] && fact_witness_wal=later || fact_witness_wal=covered
 }
 
 derive_replica_facts() {

@@ -25,9 +25,10 @@ rejoin_in_background() {
 start_job() {
   forget copying
   {
-    flock -n 9 || return
+    # A job whose process ID cannot be stored could never be stopped.
+    flock -n 9 && remember job none || return
     setsid "$0" rejoin </dev/null >/dev/null 2>&1 &
-    echo $! >"$state/job"
+    remember job $!
   } 9>"$state/job.lock"
 }
 
@@ -47,7 +48,7 @@ stop_job() {
   forget_recopy
 }
 
-note_copying() { : >"$state/copying"; }
+note_copying() { remember_flag copying; }
 
 has_retry_waited() { has_lasted retry "$1"; }
 forget_retry() { forget since-retry; }

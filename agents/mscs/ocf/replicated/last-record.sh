@@ -1,11 +1,17 @@
 # Finds the last record in this node's WAL. A snapshot or a lying disk sets the standing back together with the data, so only
-# the peer's WAL can show that commits are missing (docs/internals/decisions/0021).
+# the peer or the witness can show that commits are missing (docs/internals/decisions/0021).
 # State files: last-record
 
 # TIMELINE:POSITION, `unknown` if the WAL cannot be read, or empty if the node has not looked.
 last_record=''
+# That record ends at or before this position.
+last_record_end=''
 
-recall_last_record() { recall last_record last-record; }
+recall_last_record() {
+  last_record='' last_record_end=''
+  [ ! -s "$state/last-record" ] || read -r last_record last_record_end <"$state/last-record"
+}
+
 forget_last_record() { forget last-record; }
 
 note_last_record() {
@@ -13,7 +19,7 @@ note_last_record() {
   [ -z "$unusable$disk_fault" ] && { is_holder || [ "$standing" = replica ]; } || { forget_last_record; return 0; }
   found=$(find_last_record 2>/dev/null)
   [ -n "$found" ] || log_event "cannot compare the WAL with that of $peer: $programs/pg_waldump is missing, or finds no record"
-  echo "${found:-unknown}" >"$state/last-record"
+  remember last-record "${found:-unknown}"
 }
 
 # A node that has been running all along looks only if its peer has, so that failovers and moves take no longer. Beside
@@ -26,21 +32,29 @@ answer_last_record() {
 }
 
 find_last_record() {
-  local segments segment prefix position
+  local segments segment prefix position length
   [ -x "$programs/pg_waldump" ] && cd "$data/pg_wal" || return
   segments=$(printf '%s\n' * | grep -xE '[0-9A-F]{24}')
   for segment in $(newest_first "$segments"); do
     prefix=${segment%????????????????}
     # The last record can end in the next segment.
     # shellcheck disable=SC2046
-    position=$(as_user timeout 10 "$programs/pg_waldump" $(echo "$segments" | grep -A 1 -x "$segment" | grep "^$prefix") |
-      grep -a '^rmgr: ' | tail -n 1)
-    [ -n "$position" ] || continue
+    position=$(dump_wal $(echo "$segments" | grep -A 1 -x "$segment" | grep "^$prefix") | grep -aE '^(rmgr: |interrupted$)' | tail -n 1)
+    case "$position" in '') continue ;; interrupted) return 1 ;; esac
+    length=${position%%, tx:*}
+    length=$((${length##*/}))
     position=${position#* lsn: }
     position=${position%%,*}
-    echo "$((0x$prefix)):$(((0x${position%/*} << 32) + 0x${position#*/}))"
+    position=$(((0x${position%/*} << 32) + 0x${position#*/}))
+    # Records are padded to 8 bytes, and each further page has a header of at most 40.
+    echo "$((0x$prefix)):$position $((position + length + 7 + 40 * ((position % 8192 + length) / 8152)))"
     return
   done
+}
+
+# pg_waldump exits with 1 at the end of the WAL. After any other failure, its last record proves nothing.
+dump_wal() {
+  as_user timeout 10 "$programs/pg_waldump" "$@" || [ $? = 1 ] || printf '\ninterrupted\n'
 }
 
 # newest_first SEGMENTS: a recycled segment has a name in the future, but its first page still has its old address.

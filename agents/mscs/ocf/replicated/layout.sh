@@ -49,7 +49,8 @@ claim_directory() {
     read -r claimed <"$claim"
     [ "$claimed" != "$data" ] || return 1
   done
-  [ "$role" = stopped ] || echo "$data" >"$state/claim"
+  [ "$role" = stopped ] || remember claim "$data"
+  return 0
 }
 
 release_directory() { forget claim; }
@@ -111,8 +112,11 @@ locate() {
 # Sets $pair, $peer, and the heartbeat addresses: $peer_hosts for libpq, and $all_hosts of both nodes. The
 # second network comes first, because it is usually the one without clients.
 read_members() {
-  if [ ! "$state/members" -nt "$corosync_conf" ]; then
-    awk -v me="$me" '
+  local members
+  if [ "$state/members" -nt "$corosync_conf" ]; then
+    split_members <"$state/members"
+  else
+    members=$(awk -v me="$me" '
       { sub(/#.*/, ""); sub(/:/, " ") }
       $1 == "cluster_name" { pair = $2 }
       $1 == "node" { count++ }
@@ -121,9 +125,16 @@ read_members() {
       END {
         for (i = 1; i <= count; i++) if (name[i] != me) other = i
         print pair; print name[other]; print substr(hosts[other], 2); print all
-      }' "$corosync_conf" >"$state/members.$$" && mv "$state/members.$$" "$state/members"
+      }' "$corosync_conf") || return
+    echo "$members" >"$state/members.$$" && mv "$state/members.$$" "$state/members" || rm -f "$state/members.$$"
+    split_members <<END
+$members
+END
   fi
-  { read -r pair; read -r peer; read -r peer_hosts; read -r all_hosts; } <"$state/members"
+}
+
+split_members() {
+  { read -r pair; read -r peer; read -r peer_hosts; read -r all_hosts; }
   target="$pair:${OCF_RESKEY_CRM_meta_bulkhead_group:-${instance%%.*}}/${instance#*.}"
 }
 
@@ -138,9 +149,11 @@ check_space() {
     space=$((${space%:*} * ${space#*:} / 1048576))
     [ "${free_mb:-$space}" -lt "$space" ] || free_mb=$space
   done
+  [ -n "$free_mb$unusable" ] || unusable="The free space of $data on $me cannot be read. Check its disk."
   [ "${free_mb:=0}" -ge "$min_free_mb" ] || is_full=yes
 }
 
 full_disk() {
+  [ -z "$unusable" ] || { echo "$unusable"; return; }
   echo "The disk of $data on $me is full ($free_mb MB free). Free up space or enlarge it."
 }

@@ -18,18 +18,17 @@ keep_lease() {
     flock -n 9 || return 0
     read_witness
     expect_renewal
-    echo "$leased" >"$state/leased"
+    remember leased "$leased" && remember renewer none || return
     # Unlike sh, bash can wait without starting a program.
     setsid bash --posix "$0" lease </dev/null >/dev/null 2>&1 &
-    echo $! >"$state/renewer"
+    remember renewer $!
   } 9>"$state/lease.lock"
 }
 
-# The next renewal is late once the lease has been out for a second. The time only grows, so the file is overwritten in place,
-# and a check never finds it empty.
+# The next renewal is late once the lease has been out for a second.
 expect_renewal() {
   read_clock
-  echo $((now + lease_ms / 10 + 100)) 1<>"$state/lease-due"
+  remember lease-due $((now + lease_ms / 10 + 100))
 }
 
 # It doesn't wait for a process that a stalled disk holds.
@@ -69,7 +68,7 @@ lease() {
 
 # Sets $renewal for the current token timeout, which a deployment can change.
 time_lease() {
-  true >"$state/lease-timed"
+  remember_flag lease-timed
   read_witness
   renewal="flush set inet $lease_table live; add element inet $lease_table live { ipv4 timeout ${lease_ms}ms, ipv6 timeout ${lease_ms}ms }"
   renewal="$renewal; flush set arp $lease_table live"
@@ -115,7 +114,7 @@ renew_lease() {
     expect_renewal
     forget lease-error
   else
-    echo "$output_of_nft" | sed 's/.*Error: //; q' >"$state/lease-error"
+    remember lease-error "$(echo "$output_of_nft" | sed 's/.*Error: //; q')"
   fi
 }
 

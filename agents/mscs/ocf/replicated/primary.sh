@@ -14,6 +14,8 @@ primary_query='' in_recovery='' flushed='' has_our_setting='' commit_level='' se
 # What follows from them, and from the titles of the server's processes.
 steering=unknown stream=behind is_waiting=''
 barrier='' rounded=0
+# Every node that may be promoted has the WAL up to this position.
+acknowledged=''
 
 check_primary() {
   local lease_error
@@ -31,7 +33,9 @@ check_primary() {
   carry_out_rules primary
   case "$outcome" in
     refused)
+      # Pacemaker demotes a primary without a score. A failure just before the nodes elect a coordinator would hold it up for 90 s.
       show master ""
+      [ -n "$is_unreported" ] || [ "$fact_term" = none ] || return "$promoted"
       if [ "$fact_term" = none ]; then
         reason "$peer was promoted while Pacemaker was not running here"
       else
@@ -41,7 +45,7 @@ check_primary() {
       ;;
     failed)
       # If only a step has failed, clients are still served.
-      set_risk "${failure:+$failure on $me. Check its disk.}"
+      [ "$server" != writable ] || set_risk "${failure:+$failure on $me. Check its disk.}"
       if [ -z "$risk" ]; then
         explain_failure
         [ -z "$is_full" ] && [ ! -e "$state/handover" ] || show master ""
@@ -57,7 +61,10 @@ check_primary() {
     [ "$standing:$peer_ready" != shared:yes ] || set_eligible ''
   fi
   [ "$fact_term" = none ] || keep_lease
-  poll_witness
+  # A restart after a crash has removed this file.
+  [ -e "$data/standby.signal" ] || [ -n "$disk_fault" ] || ! is_server_ready || create_file standby.signal || set_risk "$failure on $me. Check its disk."
+  update_stored_term
+  poll_witness "$acknowledged"
   ! recall lease_error lease-error ||
     set_risk "$me cannot silence its addresses if it is cut off: $lease_error. Check that nftables works there."
   limit_slot
@@ -67,6 +74,7 @@ check_primary() {
   explain_commits
   ! is_due libraries 300 || check_libraries
   report
+  [ -z "$flushed" ] || [ -n "$is_unreported" ] || note_proof
   ! is_primary_settled || rest_if_settled "SELECT NOT in_recovery AND has_our_setting AND level = '$commit_level' AND sender = 'streaming'
       AND replica_at >= flushed AND behind < $min_lag AND behind_seconds < $min_lag_seconds AND NOT is_wal_awaited AND has_privileges
       AND NOT EXISTS (SELECT FROM pg_stat_get_activity(NULL) WHERE wait_event = 'SyncRep')
@@ -88,7 +96,8 @@ inspect_primary() {
   local stuck_at='' waiting waiter
   steering=unknown stream=behind
   if read_primary_status; then
-    note_answer
+    note_login
+    find_acknowledged
     [ "$in_recovery" = f ] || set_server readonly
     case "$has_our_setting:$commit_level" in t:on | t:remote_apply) steering=confirmed ;; *) steering=ignored ;; esac
     [ "$sender" != streaming ] || [ $((flushed - replica_at)) -gt "$max_catch_up" ] || stream=current
@@ -104,6 +113,11 @@ inspect_primary() {
   # If this server does not respond, the replica is not to blame, and keeps its grant.
   [ -z "$silence" ] || [ -n "$is_mute" ] || [ -z "$is_waiting" ] || stream=stalled
   ! lasts stalled "$max_stall" "${stuck_at:+$peer_session:$stuck_at}" || stream=stalled
+}
+
+find_acknowledged() {
+  if [ "$standing" != shared ] && [ ! -e "$state/sync" ]; then acknowledged=$flushed; else acknowledged=$replica_at; fi
+  [ "$acknowledged" != 0 ] || acknowledged=''
 }
 
 # WAL positions are byte counts. $replica_at is the one that commits wait for.
@@ -144,8 +158,7 @@ round_down() {
 
 hold_commits() {
   rm -f "$state"/barrier*
-  echo "$peer_session" >"$state/sync"
-  write_settings || return
+  remember sync "$peer_session" && write_settings || return
   sleep 0.02
   inspect_primary
 }
@@ -161,10 +174,10 @@ find_barrier() {
   local sync file
   read_clock
   file=barrier-$now
-  echo "$file" >"$state/barrier"
+  remember barrier "$file" && remember "$file" '' || return
   recall sync sync
-  in_background write_barrier "$state/$file" "$sync"
-  for _ in 1 2 3 4 5 6 7 8 9 10; do [ -s "$state/$file" ] || sleep 0.05; done
+  in_background write_barrier "$file" "$sync"
+  for _ in 1 2 3 4 5 6 7 8 9 10; do recall_barrier; [ -n "$barrier" ] || sleep 0.05; done
 }
 
 # Sets $barrier to the position, to `failed`, or to nothing while the search runs. Fails if none has begun.
@@ -177,7 +190,7 @@ recall_barrier() {
 # that puts the setting into force, and the first checkpoint may have begun just before it was signaled.
 write_barrier() {
   query 3600 "SELECT 1 / (current_setting('synchronous_standby_names') = 'bulkhead_$2')::int" CHECKPOINT CHECKPOINT \
-    "SELECT pg_current_wal_flush_lsn() - '0/0'" && echo "${said##*[!0-9]}" >"$1" || echo failed >"$1"
+    "SELECT pg_current_wal_flush_lsn() - '0/0'" && remember "$1" "${said##*[!0-9]}" || remember "$1" failed
 }
 
 # Sets $outage if commits wait, or would wait if there were any.
@@ -188,6 +201,8 @@ explain_commits() {
   esac
   if [ -n "$is_mute" ]; then
     waits="PostgreSQL on $me does not respond. Check the node's load and its disk."
+  elif [ "$logins" != unknown ]; then
+    waits="PostgreSQL on $me refuses new connections: $silence. Check its log."
   elif [ "$fact_offer:$fact_term" = revoked:agreed ]; then
     waits="Commits are waiting, because $peer does not respond and the witness has not let $me continue alone. Check that $me reaches the witness on TCP port $term_port."
   elif [ "$fact_offer" = revoked ]; then
@@ -210,10 +225,11 @@ limit_slot() {
   round_down $(((free_mb + retained / 1048576) / 2)) 64
   allowed=$((rounded > 0 ? rounded : 64))
   recall slot_limit slot-limit
-  [ "$slot_limit" = "$allowed" ] || echo "$allowed" >"$state/slot-limit"
+  [ "$slot_limit" = "$allowed" ] || remember slot-limit "$allowed"
   [ $((retained / 1048576)) -gt "$allowed" ] && has_lasted overfull 500 || return 0
   forget since-overfull
   in_background query 3600 CHECKPOINT
 }
 
+forget_stalls() { forget value-waiter value-stalled; }
 forget_primary_state() { forget sync value-outage value-waiter value-stalled; }

@@ -6,11 +6,11 @@ record_attribute="bulkhead-record-$instance"
 protocol_version=4
 
 # This node's record, as Pacemaker has it and as it should be, and the parts of it that are kept here.
-published='' record=''
+published='' record='' is_withheld=''
 session='' offer='' ready='' replay='' replica_lag='' replica_lag_seconds=''
 # The parts of the peer's record, and what Pacemaker says about its node.
 peer_standing='' peer_token='' peer_session='' peer_offer='' peer_role='' peer_ready='' peer_content='' peer_major=''
-peer_lag='' peer_lag_seconds='' peer_replay='' peer_term='' peer_last_record='' peer_claims='' peer_node=lost
+peer_lag='' peer_lag_seconds='' peer_replay='' peer_term='' peer_last_record='' peer_claims='' peer_origin='' peer_node=lost
 
 # record_of NODE RECORDS: sets $record.
 record_of() {
@@ -30,12 +30,12 @@ read_records() {
   # 78 or 105, depending on Pacemaker's version: no node has the attribute.
   case $? in 0 | 78 | 105) missing=absent ;; *) missing=unknown ;; esac
   record_of "$peer" "$records"
-  read -r peer_standing peer_token peer_session peer_offer peer_role peer_ready peer_content peer_major peer_lag peer_lag_seconds _ peer_replay peer_term peer_last_record peer_claims _ <<END
+  read -r peer_standing peer_token peer_session peer_offer peer_role peer_ready peer_content peer_major peer_lag peer_lag_seconds _ peer_replay peer_term peer_last_record peer_claims peer_origin _ <<END
 ${record:-$missing}
 END
   # The version of a peer that has left still matters.
   if [ -n "$peer_claims" ]; then
-    [ -e "$state/peer-claims" ] || true >"$state/peer-claims"
+    [ -e "$state/peer-claims" ] || remember_flag peer-claims
   elif [ -n "$record" ]; then
     forget peer-claims
   fi
@@ -49,7 +49,7 @@ END
   case "$peer_standing:$term_state:$role:$standing:$arbiter" in
     *:agreed:primary:*) recall offer offer; [ "${offer#*:}" != revoked ] || read_quorum ;;
     *:primary:sole:*) ;;
-    absent:none:*:replica:witness) read_peer_node ;;
+    absent:none:*:replica:witness | absent:stored:*) read_peer_node ;;
     absent:*) ! is_holder || read_peer_node ;;
   esac
 }
@@ -64,7 +64,8 @@ read_peer_node() {
   # Without quorum or fencing, Pacemaker's view proves nothing.
   case "$status" in *' with_quorum="true"'*' fencing-enabled="true"'* | *' with_quorum="true"'*' stonith-enabled="true"'*) ;; *) return 0 ;; esac
   case "$node" in *' pending="true"'*) ;; *' unclean="false"'*) peer_node=off ;; esac
-  [ -n "$peer" ] || peer_node=off
+  # The peer was evicted. Without any address, corosync.conf could not be read.
+  [ -n "$peer" ] || [ -z "$all_hosts" ] || peer_node=off
 }
 
 # The last check's results stay in the record until there are new ones. $ready: a primary accepts its replica,
@@ -88,35 +89,39 @@ compose_record() {
   recall_term
   recall_last_record
   can_win_term && claims=yes || claims=no
+  [ "$arbiter:$standing:$term_state" != witness:replica:none ] || [ "$answer" = silent ] || claims=soon
   record="$standing $token ${session:--} $stated $role ${ready:-no} $content ${major:--}"
-  record="$record ${replica_lag:-0} ${replica_lag_seconds:-0} $protocol_version ${replay:-free} ${term:--} ${last_record:--} $claims"
+  record="$record ${replica_lag:-0} ${replica_lag_seconds:-0} $protocol_version ${replay:-free} ${term:--} ${last_record:--} $claims $origin"
 }
 
 publish() {
   compose_record
   [ "$record" != "$published" ] || return 0
-  if timeout 5 attrd_updater --private --name "$record_attribute" --update "$record" >/dev/null 2>&1; then
+  if [ -z "$is_withheld" ] && timeout 5 attrd_updater --private --name "$record_attribute" --update "$record" >/dev/null 2>&1; then
     published=$record
   else
     peer_standing=unknown peer_session='' peer_offer='' peer_role='' peer_content='' peer_term='' peer_last_record=''
   fi
 }
 
-note_interruption() { : >"$state/restarted"; }
+# The record would promise something that the node may not remember after a reboot.
+withhold_record() { is_withheld=yes; }
+
+note_interruption() { remember_flag restarted; }
 note_continuity() { forget restarted; }
 
 recall_session() { recall session session; }
 
 begin_session() {
-  forget grant position
-  forget_term
-  session=$(new_token)
-  echo "$session" >"$state/session"
+  end_session && resume_session "$(new_token)"
 }
 
+resume_session() { remember session "$1" && session=$1; }
+
 end_session() {
-  forget grant position session
-  forget_term
+  give_up_term || return
+  [ ! -e "$state/grant" ] || is_holder || log_event "gave up its grant"
+  forget grant position session || return
   session=
 }
 
@@ -124,22 +129,21 @@ end_session() {
 note_position() {
   local position
   recall position position
-  [ -z "$session" ] || [ "$1" -le "${position:-0}" ] || echo "$1" >"$state/position"
+  [ -z "$session" ] || [ "$1" -le "${position:-0}" ] || remember position "$1"
 }
 
 take_grant() {
   # It may have received more since it looked.
-  [ -z "$last_record" ] || note_last_record
-  ignore_archive
-  echo "${peer_offer#*:}" >"$state/grant"
+  [ -z "$last_record" ] || note_last_record || return
+  ignore_archive && remember grant "${peer_offer#*:}"
 }
 
-offer_barrier() { echo "$token:$barrier" >"$state/offer"; }
-offer_wal_end() { echo "$token:$wal_end" >"$state/offer"; }
+offer_barrier() { remember offer "$token:$barrier"; }
+offer_wal_end() { remember offer "$token:$wal_end"; }
 
 revoke_offer() {
   restart_quorum_wait
-  echo "$token:revoked" >"$state/offer"
+  remember offer "$token:revoked"
 }
 
 forget_offer() { forget offer; }

@@ -11,8 +11,8 @@ history=unknown is_detached=''
 
 # give_up MESSAGE [ADVICE]: ends the job. It is started again after a few seconds, so the message stays until its cause is gone.
 give_up() {
-  echo "${2:-none}" >"$state/advice"
-  printf '%s\n' "$(printf %s "$1" | tr '\n' ' ')" >"$state/need"
+  remember advice "${2:-none}"
+  remember need "$(printf %s "$1" | tr '\n' ' ')"
   retry_later
 }
 
@@ -60,13 +60,17 @@ END
   compare_history
   carry_out_rules rejoin
   case "$outcome" in
-    refused) give_up "$me cannot be a replica, because $data already contains other data. Nothing was changed. To keep that data in another directory and copy the primary, run: bulkhead mscs recopy $target" recopy ;;
+    refused) give_up "$me cannot be a replica, because $(describe_obstacle). Nothing was changed. To keep that data in another directory and copy the primary, run: bulkhead mscs recopy $target" recopy ;;
     failed) give_up "$failure" ;;
   esac
   drop_moved_slots
   [ -n "$is_detached" ] || { forget need; exit; }
   has_been_detached 2000 || retry_later
   give_up "$me receives no WAL from $peer: $(last_error). If that cannot be fixed, copy it again with: bulkhead mscs recopy $target" recopy
+}
+
+describe_obstacle() {
+  if [ -z "$own_system" ] && [ -e "$data/PG_VERSION" ]; then echo "pg_controldata cannot read $data"; else echo "$data already contains other data"; fi
 }
 
 # A former primary's own failover slot would keep it from synchronizing the one that has moved to the new primary.
@@ -152,12 +156,13 @@ rewind() {
   stop_server
   # pg_rewind fails at a read-only file, such as a TLS key.
   as_user find "$data" -maxdepth 1 -type f ! -perm -u+w -exec chmod u+w {} +
-  mkdir "$data.rewinding" && sync "${data%/*}/" || retry_later
+  mkdir "$data.rewinding" && sync "${data%/*}/" || give_up "Cannot create $data.rewinding on $me. Check its disk."
   if ! capture run_rewind; then
     log_event "pg_rewind failed: $(words)"
     exit
   fi
-  make_standby && write_standing replica && rmdir "$data.rewinding" && sync "${data%/*}/"
+  make_standby && write_standing replica && rmdir "$data.rewinding" && sync "${data%/*}/" ||
+    give_up "Cannot finish the rewind of $data on $me. Check its disk."
   log_event "rewound to the timeline of $peer"
 }
 

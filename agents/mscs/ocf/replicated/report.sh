@@ -32,7 +32,7 @@ show() {
     timeout 5 attrd_updater --name "$1-$instance" --update "$(printf '%.700s' "$2" | tr -c '[:print:]' '?')"
   else
     timeout 5 attrd_updater --name "$1-$instance" --delete
-  fi >/dev/null 2>&1 && printf '=%s\n' "$2" >"$state/shown-$1" || is_unreported=yes
+  fi >/dev/null 2>&1 && remember "shown-$1" "=$2" || is_unreported=yes
 }
 
 forget_shown() { rm -f "$state"/shown-*; }
@@ -50,6 +50,8 @@ report() {
   # A server that is full has answered, so waiting would prove nothing more.
   case "$silence" in *'too many clients'*) patience=0 ;; *) patience=$tolerance ;; esac
   [ -z "$silence" ] || [ -n "$disk_fault" ] || [ "$server" = recovering ] || ! has_been_silent "$patience" || explain_silence
+  test_memory
+  [ -z "$is_memory_full" ] || risk="$HA_RSCTMP on $me is full, so a takeover can fail. Free up space there."
   # Both nodes use the same score, so that only Pacemaker's own preferences move the primary. The winner of a term has a
   # higher one, because a former primary that was not fenced can return with its role.
   case "$arbiter:$role:$standing" in witness:primary:sole | witness:primary:forced) score=2000 ;; *) score=1000 ;; esac
@@ -76,6 +78,8 @@ report() {
   done
   [ ! -d "$data.unarchived" ] ||
     note="The WAL archive has a gap, because archiving failed when $me was the primary. The segments are in $data.unarchived, and archive_command is retried for them. $note"
+  ! has_crashed_lately || note="PostgreSQL on $me has restarted after one of its processes crashed. Its log names the query. $note"
+  [ -z "$is_term_unstored" ] || note="$me cannot write $term_file, so it would need $peer after a reboot. Check that disk. $note"
   show bulkhead-note "${note% }"
   [ "$request" != check ] || [ -n "$is_unreported" ] || remove_request
 }
@@ -91,12 +95,22 @@ explain_silence() {
 explain_failure() {
   case "${failure:+step}:$role:$server" in
     step:*) reason "$failure" ;;
-    *:hung) if [ -e "$state/handover" ]; then reason "$(explain_stall | sed 's/\. .*//')"; else reason "PostgreSQL runs but does not answer"; fi ;;
+    *:hung) reason "$(explain_hang)" ;;
     :standby:writable) reason "PostgreSQL was promoted outside the pair" ;;
     :primary:readonly) reason "PostgreSQL is read-only" ;;
     :primary:writable) reason "$data/$standing_name cannot be read" ;;
     *) report_exit ;;
   esac
+}
+
+explain_hang() {
+  if [ "$logins" != unknown ]; then
+    echo "PostgreSQL refuses new connections: $silence"
+  elif [ -e "$state/handover" ]; then
+    explain_stall | sed 's/\. .*//'
+  else
+    echo "PostgreSQL runs but does not answer"
+  fi
 }
 
 explain_unstartable() {
@@ -107,6 +121,10 @@ explain_unstartable() {
 explain_wait() {
   local restored="for example because it was restored from a snapshot"
   case "$fact_right:$standing:$peer_standing:$fact_peer_wal" in
+    set_back:*:unknown | set_back:*:same | set_back:*:shorter | set_back:*:earlier_timeline)
+      offer_promotion "$me lacks commits that the witness knows of, $restored. Start $peer with its newest data. If that data is lost for good"
+      return
+      ;;
     set_back:* | no:replica:replica:later_timeline | no:replica:replica:longer)
       need="$me has older data than $peer, $restored. It waits for $peer to take over."
       return
@@ -154,7 +172,7 @@ explain_missing_data() {
 # Prints what a forced promotion would lose, or nothing if this node has no data to promote.
 describe_loss() {
   [ -z "$unusable" ] || return 0
-  [ "$fact_right" != set_back ] || { echo "$me has older data than $peer. Every commit that only $peer has is lost."; return; }
+  [ "$fact_right" != set_back ] || { echo "The data on $me was set back. Every commit that is newer than that data is lost."; return; }
   case "$standing:$content" in
     none:data | none:standby) echo "The database on $peer is replaced by a copy of the one on $me." ;;
     none:* | damaged:*) ;;

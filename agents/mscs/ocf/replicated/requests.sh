@@ -22,17 +22,17 @@ take_request() {
   stop_job
   read_standing
   case "$request:$peer_role" in
-    recopy:primary) : >"$state/recopy"; forget_need; forget_retry; start_job ;;
+    recopy:primary) remember_flag recopy; forget_need; forget_retry; start_job ;;
     recopy:* | promote:primary) ;;
     promote:*)
       carry_out_rules answer
-      case "$fact_right" in no | diverged | set_back) [ -z "$(describe_loss)" ] || : >"$state/chosen" ;; esac
+      case "$fact_right" in no | diverged | set_back) [ -z "$(describe_loss)" ] || remember_flag chosen ;; esac
       forget since-chosen
       ;;
   esac
 }
 
-claim_choice() { echo claimed >"$state/chosen"; }
+claim_choice() { remember chosen claimed; }
 forget_choice() { forget chosen; }
 forget_recopy() { forget recopy; }
 

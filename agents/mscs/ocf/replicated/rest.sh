@@ -15,15 +15,17 @@ repeat_result() {
   ! is_write_pending && read_write_result && [ -z "$write_error" ] || return 0
   test_writes_if_due
   note_check
+  note_finished_check
   recall last_role role
-  [ "$last_role" = primary ] && exit "$promoted"
-  exit "$success"
+  [ "$last_role" = primary ] || exit "$success"
+  note_proof
+  exit "$promoted"
 }
 
 # Every other call but the lease's begins with this.
 leave_rest() {
   end_rest
-  : >"$state/checked"
+  remember_flag checked
 }
 
 is_confirmed() {
@@ -62,22 +64,19 @@ has_witness_answered() {
 # The agent observes just before the next check.
 note_check() {
   read_clock
-  echo "$now $OCF_RESKEY_CRM_meta_interval" >"$state/checked"
+  remember_flag checked && remember checked "$now $OCF_RESKEY_CRM_meta_interval"
 }
 
 # Only the next full check can find that a suspicion has ended, or that it has lasted.
 is_any_timer_running() {
-  local timed
-  [ -z "$is_timing" ] || return 0
-  [ ! -s "$symptoms-stall" ] || { read -r _ timed <"$symptoms-stall" && [ -n "$timed" ] && return 0; }
-  [ -e "$state/since-role" ]
+  [ -n "$is_timing" ] || is_stall_timed || [ -e "$state/since-role" ]
 }
 
 # rest_if_settled SQL: the statement must stay true.
 rest_if_settled() {
   local asked='' file
   [ "$outcome:${witness:-ready}" = eligible:ready ] || [ "$fact_mode:$outcome" = asynchronous:done ] || return 0
-  [ -z "$need$risk$outage$silence$start_error$unusable$disk_fault$write_error$is_full$is_unreported" ] || return 0
+  [ -z "$need$risk$outage$silence$start_error$unusable$disk_fault$write_error$is_full$is_memory_full$is_unreported" ] || return 0
   case "$request" in
     check | promote | recopy) return 0 ;;
     # The primary does not look for a request in every check.
@@ -86,7 +85,8 @@ rest_if_settled() {
   ! is_any_timer_running && [ ! -d "$data.unarchived" ] || return 0
   is_log_in_use && [ -s "$state/watched" ] || return 0
   [ "$arbiter" != witness ] || { read_witness; asked="$witness_address $instance $term $me"; }
-  printf '%s\n' "$data" "$programs" "$major" "$OCF_RESKEY_socket_directory" "$OCF_RESKEY_port" "$min_free_mb" "$asked" "$1" >"$state/expected"
+  printf '%s\n' "$data" "$programs" "$major" "$OCF_RESKEY_socket_directory" "$OCF_RESKEY_port" "$min_free_mb" "$asked" "$1" >"$state/expected" ||
+    note_failed_write || return
   set -- "$pacemaker_log" "$corosync_conf" "$corosync_key" "${data%/*}" "$data" "$data/postmaster.pid" "$data/$standing_name" "${settings_file%/*}"
   while read -r file; do set -- "$@" "$file"; done <"$state/watched"
   begin_rest "$@" && note_check

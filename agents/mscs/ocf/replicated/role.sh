@@ -8,10 +8,10 @@ recall_role() {
 }
 
 set_role() {
+  remember role "$1" || return
   role=$1
   set_ready no
   show_symptom impairment ''
-  echo "$role" >"$state/role"
   forget_primary_state
   forget_standby_state
   note_continuity
@@ -35,23 +35,23 @@ become_primary() {
   local address
   for address in $own_addresses; do release "$address"; done
   [ "$arbiter" != witness ] || remove_lease
-  end_restore
+  end_restore || return
   # With this file, whoever starts the server next gets a read-only one.
   create_file standby.signal || return
   forget_last_record
-  set_role primary
+  set_role primary || return
   has_lasted role 0
   log_event "promoted"
 }
 
 # The next check starts the server again, so that the peer's promotion does not wait for it.
 become_standby() {
-  set_role standby
+  set_role standby || return
   has_lasted role 0
 }
 
 become_stopped() {
-  set_role stopped
+  set_role stopped || return
   release_directory
   [ "$standing" != shared ] || read_records
 }

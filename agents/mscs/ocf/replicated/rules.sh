@@ -25,12 +25,16 @@ rules_right() {
   case "$fact_standing:$fact_peer" in sole:sole | sole:forced | forced:sole | forced:forced) decision='diverged'; return ;; esac
   case "$fact_standing:$fact_lineage:$fact_peer:$fact_peer_wal" in sole:same:replica:longer | forced:same:replica:longer | shared:same:replica:longer) decision='set_back'; return ;; esac
   case "$fact_standing:$fact_lineage:$fact_peer:$fact_peer_wal" in sole:same:replica:later_timeline | sole:same:shared:later_timeline | forced:same:replica:later_timeline | forced:same:shared:later_timeline | shared:same:replica:later_timeline | shared:same:shared:later_timeline) decision='set_back'; return ;; esac
+  case "$fact_witness_wal" in later) decision='set_back'; return ;; esac
   case "$fact_standing:$fact_peer:$fact_peer_node" in sole:absent:online | forced:absent:online) decision='not_now'; return ;; esac
+  case "$fact_term:$fact_peer:$fact_peer_node" in stored:absent:online) decision='not_now'; return ;; esac
   case "$fact_standing" in sole | forced) decision='yes'; return ;; esac
+  case "$fact_peer:$fact_standing:$fact_term:$fact_witness_wal:$fact_witness" in absent:shared:stored:covered:won | absent:replica:stored:covered:won | none:shared:stored:covered:won | none:replica:stored:covered:won) decision='yes'; return ;; esac
+  case "$fact_peer:$fact_standing:$fact_term:$fact_witness_wal:$fact_witness" in absent:shared:stored:covered:unknown | absent:shared:stored:covered:open | absent:replica:stored:covered:unknown | absent:replica:stored:covered:open | none:shared:stored:covered:unknown | none:shared:stored:covered:open | none:replica:stored:covered:unknown | none:replica:stored:covered:open) decision='after_claiming'; return ;; esac
   case "$fact_standing:$fact_peer_grant" in shared:released) decision='yes'; return ;; esac
   case "$fact_standing:$fact_term:$fact_witness" in shared:agreed:won) decision='yes'; return ;; esac
   case "$fact_standing:$fact_peer" in shared:replica) decision='after_revoking'; return ;; esac
-  case "$fact_standing:$fact_peer:$fact_term:$fact_witness" in shared:absent:agreed:unknown | shared:absent:agreed:open) decision='after_claiming'; return ;; esac
+  case "$fact_peer:$fact_standing:$fact_term:$fact_witness" in absent:shared:agreed:unknown | absent:shared:agreed:open | none:shared:agreed:unknown | none:shared:agreed:open) decision='after_claiming'; return ;; esac
   case "$fact_standing:$fact_grant:$fact_peer:$fact_peer_term" in replica:valid:shared:none) decision='yes'; return ;; esac
   case "$fact_standing:$fact_grant:$fact_term:$fact_arbiter" in replica:valid:none:fencing) decision='yes'; return ;; esac
   case "$fact_standing:$fact_grant:$fact_term:$fact_peer_node" in replica:valid:none:off) decision='yes'; return ;; esac
@@ -42,8 +46,9 @@ rules_right() {
 }
 
 rules_answer() {
-  case "$fact_record:$fact_session" in missing:yes) decision='end_session'; return ;; esac
+  case "$fact_record:$fact_session:$fact_term" in missing:yes:none | missing:yes:proposed) decision='end_session'; return ;; esac
   case "$fact_record:$fact_role:$fact_membership" in missing:primary:continuous) decision='note_interruption'; return ;; esac
+  case "$fact_term:$fact_peer" in stored:sole | stored:forced | stored:shared | stored:replica | stored:stale | stored:damaged) decision='end_session'; return ;; esac
   case "$fact_peer_offer" in revoked) decision='end_session'; return ;; esac
   case "$fact_session:$fact_standing" in yes:none | yes:sole | yes:forced | yes:shared | yes:stale | yes:damaged) decision='end_session'; return ;; esac
   case "$fact_standing:$fact_session:$fact_record" in replica:no:current | replica:no:outdated) decision='begin_session'; return ;; esac
@@ -52,10 +57,11 @@ rules_answer() {
 }
 
 rules_primary() {
+  case "$fact_aborted:$fact_standing:$fact_startable:$fact_waited" in yes:sole:yes:briefly | yes:forced:yes:briefly | yes:shared:yes:briefly) decision='restart_primary'; return ;; esac
   case "$fact_server" in stopped | exited | foreign | hung | readonly) decision='failed'; return ;; esac
   case "$fact_standing" in none | replica | stale | damaged) decision='failed'; return ;; esac
   case "$fact_standing:$fact_peer" in shared:sole | shared:forced) decision='refused'; return ;; esac
-  case "$fact_record:$fact_session" in missing:yes) decision='end_session'; return ;; esac
+  case "$fact_record:$fact_session:$fact_term" in missing:yes:none | missing:yes:proposed) decision='end_session'; return ;; esac
   case "$fact_record:$fact_role:$fact_membership" in missing:primary:continuous) decision='note_interruption'; return ;; esac
   case "$fact_record" in outdated | missing) decision='publish'; return ;; esac
   case "$fact_peer" in unknown) decision='eligible'; return ;; esac
@@ -79,6 +85,7 @@ rules_primary() {
   case "$fact_awaited:$fact_barrier:$fact_standing" in peer:failed:sole | peer:failed:forced) decision='release_commits'; return ;; esac
   case "$fact_standing:$fact_peer:$fact_peer_session:$fact_lineage:$fact_mode:$fact_awaited:$fact_stream:$fact_steering" in sole:replica:new:same:synchronous:nobody:current:confirmed | forced:replica:new:same:synchronous:nobody:current:confirmed) decision='hold_commits'; return ;; esac
   case "$fact_barrier:$fact_awaited:$fact_steering" in none:peer:confirmed) decision='find_barrier'; return ;; esac
+  case "$fact_standing:$fact_peer:$fact_peer_session:$fact_lineage:$fact_peer_claims" in sole:replica:new:same:soon | forced:replica:new:same:soon) decision='eligible'; return ;; esac
   case "$fact_standing:$fact_peer:$fact_peer_session:$fact_lineage:$fact_barrier" in sole:replica:new:same:found | forced:replica:new:same:found) decision='mark_shared'; return ;; esac
   case "$fact_peer_session:$fact_peer_term:$fact_arbiter" in shared:other:witness) decision='accept_term'; return ;; esac
   case "$fact_standing:$fact_offer:$fact_barrier" in shared:none:found) decision='offer_barrier'; return ;; esac
@@ -88,14 +95,15 @@ rules_primary() {
 rules_standby() {
   case "$fact_server:$fact_standing" in writable:replica) decision='mark_stale'; return ;; esac
   case "$fact_server" in writable | exited | hung) decision='failed'; return ;; esac
-  case "$fact_record:$fact_session" in missing:yes) decision='end_session'; return ;; esac
+  case "$fact_record:$fact_session:$fact_term" in missing:yes:none | missing:yes:proposed) decision='end_session'; return ;; esac
   case "$fact_record:$fact_role:$fact_membership" in missing:primary:continuous) decision='note_interruption'; return ;; esac
+  case "$fact_term:$fact_peer" in stored:sole | stored:forced | stored:shared | stored:replica | stored:stale | stored:damaged) decision='end_session'; return ;; esac
   case "$fact_peer_offer" in revoked) decision='end_session'; return ;; esac
   case "$fact_session:$fact_standing" in yes:none | yes:sole | yes:forced | yes:shared | yes:stale | yes:damaged) decision='end_session'; return ;; esac
   case "$fact_standing:$fact_session:$fact_record" in replica:no:current | replica:no:outdated) decision='begin_session'; return ;; esac
   case "$fact_record" in outdated | missing) decision='publish'; return ;; esac
   case "$fact_standing:$fact_peer_grant" in shared:released) decision='mark_sole'; return ;; esac
-  case "$fact_standing:$fact_term:$fact_peer:$fact_peer_claims" in shared:agreed:replica:not_now) decision='give_up_term'; return ;; esac
+  case "$fact_standing:$fact_term:$fact_peer:$fact_peer_claims" in shared:agreed:replica:soon | shared:agreed:replica:not_now) decision='give_up_term'; return ;; esac
   case "$fact_standing:$fact_term:$fact_peer:$fact_witness" in shared:agreed:replica:silent | shared:agreed:replica:closed) decision='give_up_term'; return ;; esac
   case "$fact_standing:$fact_grant:$fact_peer_offer" in replica:none:replayed) decision='take_grant'; return ;; esac
   case "$fact_grant:$fact_peer_offer" in valid:ahead) decision='take_grant'; return ;; esac
@@ -121,8 +129,9 @@ rules_standby() {
 }
 
 rules_promote() {
-  case "$fact_record:$fact_session" in missing:yes) decision='end_session'; return ;; esac
+  case "$fact_record:$fact_session:$fact_term" in missing:yes:none | missing:yes:proposed) decision='end_session'; return ;; esac
   case "$fact_record:$fact_role:$fact_membership" in missing:primary:continuous) decision='note_interruption'; return ;; esac
+  case "$fact_term:$fact_peer" in stored:sole | stored:forced | stored:shared | stored:replica | stored:stale | stored:damaged) decision='end_session'; return ;; esac
   case "$fact_peer_offer" in revoked) decision='end_session'; return ;; esac
   case "$fact_session:$fact_standing" in yes:none | yes:sole | yes:forced | yes:shared | yes:stale | yes:damaged) decision='end_session'; return ;; esac
   case "$fact_role:$fact_record" in primary:outdated | primary:missing) decision='publish'; return ;; esac
@@ -143,7 +152,8 @@ rules_promote() {
   case "$fact_server:$fact_standing" in stopped:replica) decision='start_standby'; return ;; esac
   case "$fact_request" in promote | restore) decision='mark_forced'; return ;; esac
   case "$fact_standing" in none) decision='mark_sole'; return ;; esac
-  case "$fact_standing:$fact_term:$fact_witness" in shared:agreed:won) decision='mark_winner'; return ;; esac
+  case "$fact_standing:$fact_term:$fact_witness" in shared:agreed:won | shared:stored:won) decision='mark_winner'; return ;; esac
+  case "$fact_standing:$fact_term" in replica:stored) decision='mark_survivor'; return ;; esac
   case "$fact_standing" in shared | replica) decision='mark_sole'; return ;; esac
   case "$fact_server:$fact_clean" in stopped:yes) decision='start_primary'; return ;; esac
   case "$fact_server" in stopped) decision='start_standby'; return ;; esac
@@ -152,14 +162,14 @@ rules_promote() {
 }
 
 rules_demote() {
-  case "$fact_record:$fact_session" in missing:yes) decision='end_session'; return ;; esac
+  case "$fact_record:$fact_session:$fact_term" in missing:yes:none | missing:yes:proposed) decision='end_session'; return ;; esac
   case "$fact_record:$fact_role:$fact_membership" in missing:primary:continuous) decision='note_interruption'; return ;; esac
   case "$fact_server:$fact_standing" in foreign:sole | foreign:forced | foreign:shared | foreign:replica | foreign:stale | foreign:damaged) decision='stop_server'; return ;; esac
   case "$fact_server" in exited | hung | recovering | readonly | writable) decision='stop_server'; return ;; esac
   case "$fact_standing:$fact_peer:$fact_peer_session:$fact_lineage:$fact_clean" in sole:replica:new:same:yes | forced:replica:new:same:yes) decision='mark_shared'; return ;; esac
   case "$fact_peer_session:$fact_offer:$fact_clean" in shared:none:yes | shared:open:yes) decision='offer_wal_end'; return ;; esac
   case "$fact_standing:$fact_term:$fact_peer_claims" in shared:agreed:never) decision='give_up_term'; return ;; esac
-  case "$fact_standing:$fact_term:$fact_peer:$fact_peer_claims" in shared:agreed:replica:not_now) decision='give_up_term'; return ;; esac
+  case "$fact_standing:$fact_term:$fact_peer:$fact_peer_claims" in shared:agreed:replica:soon | shared:agreed:replica:not_now) decision='give_up_term'; return ;; esac
   case "$fact_standing:$fact_term:$fact_peer:$fact_witness" in shared:agreed:replica:silent | shared:agreed:replica:closed) decision='give_up_term'; return ;; esac
   case "$fact_role" in primary) decision='become_standby'; return ;; esac
   case "$fact_record" in outdated | missing) decision='publish'; return ;; esac
@@ -167,7 +177,7 @@ rules_demote() {
 }
 
 rules_stop() {
-  case "$fact_record:$fact_session" in missing:yes) decision='end_session'; return ;; esac
+  case "$fact_record:$fact_session:$fact_term" in missing:yes:none | missing:yes:proposed) decision='end_session'; return ;; esac
   case "$fact_record:$fact_role:$fact_membership" in missing:primary:continuous) decision='note_interruption'; return ;; esac
   case "$fact_session:$fact_peer" in yes:none | yes:sole | yes:forced | yes:shared | yes:replica | yes:stale | yes:damaged) decision='end_session'; return ;; esac
   case "$fact_record" in outdated | missing) decision='publish'; return ;; esac
@@ -175,7 +185,7 @@ rules_stop() {
   case "$fact_server:$fact_standing" in foreign:sole | foreign:forced | foreign:shared | foreign:replica | foreign:stale | foreign:damaged) decision='stop_server'; return ;; esac
   case "$fact_server" in exited | hung | recovering | readonly | writable) decision='stop_server'; return ;; esac
   case "$fact_standing:$fact_term:$fact_peer_claims" in shared:agreed:never) decision='give_up_term'; return ;; esac
-  case "$fact_standing:$fact_term:$fact_peer:$fact_peer_claims" in shared:agreed:replica:not_now) decision='give_up_term'; return ;; esac
+  case "$fact_standing:$fact_term:$fact_peer:$fact_peer_claims" in shared:agreed:replica:soon | shared:agreed:replica:not_now) decision='give_up_term'; return ;; esac
   case "$fact_standing:$fact_term:$fact_peer:$fact_witness" in shared:agreed:replica:silent | shared:agreed:replica:closed) decision='give_up_term'; return ;; esac
   case "$fact_role" in standby | primary) decision='become_stopped'; return ;; esac
   case "$fact_standing:$fact_peer_grant" in shared:released) decision='mark_sole'; return ;; esac
@@ -196,6 +206,7 @@ rules_rejoin() {
   case "$fact_standing" in sole | forced) decision='mark_stale'; return ;; esac
   case "$fact_history" in broken) decision='mark_stale'; return ;; esac
   case "$fact_standing:$fact_history" in shared:follows) decision='mark_replica'; return ;; esac
+  case "$fact_standing:$fact_history:$fact_peer_may_lack" in shared:diverged:yes) decision='mark_stale'; return ;; esac
   case "$fact_standing:$fact_history:$fact_startable" in shared:diverged:yes) decision='rewind'; return ;; esac
   decision='done'
 }
@@ -203,5 +214,11 @@ rules_rejoin() {
 rules_vote() {
   case "$fact_standing" in sole | forced) decision='eligible'; return ;; esac
   case "$fact_role" in primary) decision='eligible'; return ;; esac
+  decision='done'
+}
+
+rules_guard() {
+  case "$fact_standing:$fact_peer" in replica:shared) decision='eligible'; return ;; esac
+  case "$fact_standing:$fact_peer:$fact_peer_ready" in shared:replica:yes) decision='eligible'; return ;; esac
   decision='done'
 }

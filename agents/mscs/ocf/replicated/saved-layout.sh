@@ -7,7 +7,7 @@ major=''
 set_major() { major=$1; }
 
 save_layout() {
-  printf '%s\n' "$data" "$config" "$programs" "$major" >"$state/layout"
+  printf '%s\n' "$data" "$config" "$programs" "$major" >"$state/layout" || note_failed_write
 }
 
 recall_layout() {

@@ -1,7 +1,7 @@
 # Starts, observes, promotes and stops the local server.
-# State files: launched no-archive no-target own-limits raised restore
+# State files: launched no-archive no-target own-limits raised restore since-crash
 
-server='' is_clean=no wal_end='' children=''
+server='' is_clean=no is_aborted=no wal_end='' children=''
 # From the control file.
 cluster_state='' own_system='' last_checkpoint='' wal_limits=''
 
@@ -16,18 +16,17 @@ is_our_server() {
 
 # Sets $server from the processes and files alone. $wal_end: the position after a clean shutdown.
 observe_server() {
-  local server_status=''
-  is_clean=no wal_end=''
+  is_clean=no is_aborted=no wal_end=''
   if is_our_server; then
-    { for _ in 1 2 3 4 5 6 7 8; do read -r server_status; done; } 2>/dev/null <"$data/postmaster.pid"
-    [ "$server_status" = ready ] && server='readonly' || server=recovering
+    is_server_ready && server='readonly' || server=recovering
     [ "$role" != primary ] || { server=writable; return; }
     # Only a promotion removes this file.
     [ ! -e "$data/standby.signal" ] || return 0
     read_control
-    [ "$server_status:$cluster_state" = "ready:in production" ] && server=writable || server=recovering
+    [ "$server:$cluster_state" = "readonly:in production" ] && server=writable || server=recovering
   elif [ -e "$state/launched" ]; then
     server=exited
+    ! has_aborted || is_aborted=yes
   elif find_postmaster; then
     server=foreign
   else
@@ -37,6 +36,19 @@ observe_server() {
     [ "$cluster_state" = "shut down" ] && [ ! -e "$data/backup_label" ] || return 0
     is_clean=yes wal_end=$(((0x${last_checkpoint%/*} << 32) + 0x${last_checkpoint#*/} + 1))
   fi
+}
+
+is_server_ready() {
+  local server_status=''
+  { for _ in 1 2 3 4 5 6 7 8; do read -r server_status; done; } 2>/dev/null <"$data/postmaster.pid"
+  [ "$server_status" = ready ]
+}
+
+# A postmaster that was killed leaves its PID file, and one that was shut down leaves another state. With `restart: none`,
+# Pacemaker blocks.
+has_aborted() {
+  [ "$role:$action:$disk_fault" = primary:monitor: ] && [ "${OCF_RESKEY_CRM_meta_on_fail:-}" != block ] &&
+    [ ! -e "$data/postmaster.pid" ] && read_control && [ "$cluster_state" = "in production" ]
 }
 
 # $wal_limits: the last primary's values of $limit_names.
@@ -57,19 +69,30 @@ END
 }
 
 start_primary() {
-  rm -f "$data/standby.signal" "$data/recovery.signal"
+  rm -f "$data/standby.signal" "$data/recovery.signal" || fail "Cannot write to $data" || return
   launch_server
 }
+
+# PostgreSQL's own restart_after_crash would find standby.signal, and come back read-only.
+restart_primary() {
+  log_event "restarting after one of its processes has crashed"
+  forget since-crash
+  has_lasted crash 0
+  forget_stalls
+  start_primary
+}
+
+has_crashed_lately() { [ -e "$state/since-crash" ] && ! has_lasted crash 90000; }
 
 # The command line overrides every settings file.
 start_standby() {
   local limit kind restore
   create_file standby.signal && write_settings || return
   read_control
-  case "$cluster_state" in 'in production' | 'shut down') [ -e "$data/backup_label" ] || end_restore ;; esac
-  for limit in $limit_names; do setting "$limit"; done | paste -sd ' ' >"$state/own-limits"
+  case "$cluster_state" in 'in production' | 'shut down') [ -e "$data/backup_label" ] || end_restore || return ;; esac
+  remember own-limits "$(for limit in $limit_names; do setting "$limit"; done | paste -sd ' ')" || return
   find_raised_limits
-  echo "$raised" >"$state/raised"
+  remember raised "$raised" || return
   for limit in $raised; do set -- "$@" "--$limit"; done
   if is_restoring; then
     set -- "$@" --recovery_target_action=pause
@@ -79,22 +102,22 @@ start_standby() {
     set -- "$@" --recovery_target_timeline=latest
     # A former primary has all the WAL, like a replica with a grant. It must not wait for an archive, or follow a
     # newer timeline from there before it is rewound.
-    ! is_holder || { ignore_archive; set -- "$@" --recovery_min_apply_delay=0; }
+    ! is_holder || { ignore_archive || return; set -- "$@" --recovery_min_apply_delay=0; }
     restore=$(setting restore_command)
-    (umask 077; restore_script "$restore" >"$state/restore"; chown "$OCF_RESKEY_user" "$state/restore")
+    (umask 077; restore_script "$restore" >"$state/restore" && chown "$OCF_RESKEY_user" "$state/restore") || note_failed_write || return
     [ -z "$restore" ] || set -- "$@" "--restore_command=test ! -e $state/no-archive && sh $state/restore %f %p %r"
   fi
   launch_server "$@"
 }
 
-ignore_archive() { : >"$state/no-archive"; }
+ignore_archive() { remember_flag no-archive; }
 use_archive() { forget no-archive; }
 
 # Notes the limits of a server that version 0.3.0 has started without a recovery target.
 adopt_old_server() {
   query 2 "SELECT string_agg(current_setting(name), ' ') FROM regexp_split_to_table('$limit_names', ' ') AS name" || return 0
-  echo "$said" >"$state/own-limits"
-  echo "$postmaster" >"$state/no-target"
+  remember own-limits "$said"
+  remember no-target "$postmaster"
 }
 
 # restore_script COMMAND: the archive can have the timeline of a restored copy, so only a forced promotion looks for timelines there.
@@ -106,7 +129,7 @@ restore_script() {
 # Starts the server with these options. It may still be recovering afterward.
 launch_server() {
   local child patience=2
-  remove_overrides
+  remove_overrides || return
   [ "$action" != start ] || patience=10
   forget_handover
   forget_written_settings
@@ -122,14 +145,16 @@ launch_server() {
     "--config_file=$state/postgresql.conf" "--data_directory=$data" -p "$OCF_RESKEY_port" -k "$OCF_RESKEY_socket_directory" \
     --hot_standby=on --wal_log_hints=on --restart_after_crash=off --update_process_title=on "$@" </dev/null >/dev/null 2>&1 &
   child=$!
-  echo "$child" >"$state/launched"
-  echo "$child" >"$state/no-target"
-  save_layout
+  remember launched "$child" && remember no-target "$child" && save_layout || return
   start_timer
   while [ -e "/proc/$child/cwd" ]; do
     observe_server
     read_timer
-    case "$server" in readonly | writable) break ;; recovering) [ "$elapsed" -lt "$patience" ] || break ;; esac
+    case "$role:$server" in
+      primary:writable) ! is_server_ready && [ "$elapsed" -lt "$patience" ] || break ;;
+      *:readonly | *:writable) break ;;
+      *:recovering) [ "$elapsed" -lt "$patience" ] || break ;;
+    esac
     sleep 0.02
   done
   inspect_standby
@@ -207,8 +232,7 @@ end_processes() {
 
 end_restore() {
   [ -e "$data/bulkhead.restoring" ] || return 0
-  rm -f "$data/bulkhead.restoring" "$data/recovery.signal"
-  sync "$data"
+  rm -f "$data/bulkhead.restoring" "$data/recovery.signal" && sync "$data" || fail "Cannot write to $data" || return
   remove_overrides
 }
 

@@ -36,7 +36,7 @@ choose_kept_wal() {
 
 # Reloads the server if the settings have changed. They are in memory, so they can be changed on a full disk.
 write_settings() {
-  local slot_limit included upstream written
+  local slot_limit included upstream written text
   name_awaited
   recall slot_limit slot-limit
   choose_kept_wal "${slot_limit:-0}"
@@ -49,9 +49,10 @@ write_settings() {
   fi
   recall written written
   [ "$written" != "$awaited_name|$slot_limit|$included|$upstream|$kept_mb" ] || return 0
-  settings_text "$included" "$upstream" "$slot_limit" >"$state/postgresql.new" && chmod 644 "$state/postgresql.new" &&
+  text=$(settings_text "$included" "$upstream" "$slot_limit")
+  printf '%s\n' "$text" >"$state/postgresql.new" && chmod 644 "$state/postgresql.new" &&
     mv "$state/postgresql.new" "$state/postgresql.conf" || fail "Cannot write to $state" || return
-  printf '%s\n' "$awaited_name|$slot_limit|$included|$upstream|$kept_mb" >"$state/written"
+  remember written "$awaited_name|$slot_limit|$included|$upstream|$kept_mb"
   reload_server
 }
 
@@ -97,10 +98,14 @@ remove_overrides() {
   is_restoring || [ "$standing" = none ] || overrides="$overrides|recovery_target[a-z_]*"
   overrides="^[[:space:]]*(($overrides)[[:space:]=]|synchronized_standby_slots = '$slot')"
   grep -qsiE "$overrides" "$data/postgresql.auto.conf" || return 0
-  as_user sed -i -E "/$overrides/Id" "$data/postgresql.auto.conf"
-  as_user sync "$data/postgresql.auto.conf"
+  edit_overrides "/$overrides/Id" || return
   log_event "removed replication settings from $data/postgresql.auto.conf"
   reload_server
+}
+
+edit_overrides() {
+  as_user sed -i -E "$1" "$data/postgresql.auto.conf" && as_user sync "$data/postgresql.auto.conf" ||
+    fail "Cannot write $data/postgresql.auto.conf"
 }
 
 # The server always reads this file, and ignores every reload while it has an error.
@@ -108,8 +113,7 @@ disable_broken_override() {
   local line
   line=$(printf %s "$start_error" | sed -n 's/.*postgresql\.auto\.conf" line \([0-9][0-9]*\).*/\1/p')
   [ -n "$line" ] || return 0
-  as_user sed -i "${line}s/^/# Disabled by Bulkhead: /" "$data/postgresql.auto.conf"
-  as_user sync "$data/postgresql.auto.conf"
+  edit_overrides "${line}s/^/# Disabled by Bulkhead: /" || return
   log_event "disabled line $line of $data/postgresql.auto.conf, which kept commits waiting"
   recheck_settings
 }

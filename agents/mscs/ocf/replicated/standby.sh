@@ -1,5 +1,5 @@
 # The check of a node that is not the primary: a replica, a former primary, or a node without data.
-# State files: since-replay since-standby since-waiting streamed value-replay
+# State files: replay-sample since-replay since-standby since-waiting streamed value-replay
 
 # The results of $standby_query.
 standby_query='' replayed='' received='' is_streaming='' is_settled='' is_paused='' has_target='' replay_wait='' apply_delay=''
@@ -28,7 +28,7 @@ check_standby() {
     ! { is_our_server || [ -n "$disk_fault" ]; } || check_durability "$received"
     check_settings
   fi
-  poll_witness
+  poll_witness ''
   carry_out_rules standby
   [ "$outcome" != failed ] || { explain_failure; return "$error"; }
   [ "$outcome" != eligible ] || set_eligible yes
@@ -37,7 +37,8 @@ check_standby() {
   if [ "$peer_role" = primary ]; then follow_primary; else await_primary; fi
   [ "$fact_startable" = yes ] || { set_eligible ''; explain_unstartable; }
   ! is_holder || set_replication catching-up
-  [ "$standing:$eligible" = replica:yes ] && set_ready yes || set_ready no
+  update_stored_term
+  [ "$standing:$eligible:$logins" = replica:yes:unknown ] && set_ready yes || set_ready no
   set_replay free
   [ "$standing" != replica ] || explain_replay
   retry_archiving
@@ -118,8 +119,9 @@ read_standby_status() {
 $said
 END
   [ "$replay_wait" = Timeout:RecoveryRetrieveRetryInterval ] && is_settled=t || is_settled=f
-  note_answer
+  note_login
   note_position "$received"
+  return 0
 }
 
 forget_recovery() { launch=current replayed='' is_streaming=''; }
@@ -144,7 +146,23 @@ explain_replay() {
       *) ! has_lasted replay 500 || set_risk "Replay on $me makes no progress. Check its disk and its log." ;;
     esac
   fi
-  [ -z "$risk" ] || set_replay held
+  [ -z "$risk" ] || { set_replay held; forget replay-sample; return; }
+  ! is_replay_too_slow ||
+    set_risk "$me would need longer to replay its WAL than a takeover may take. Check its disk and its load, or raise pendingTimeoutS."
+}
+
+# Every 5 s, it measures the speed of a replay that is at least one segment behind.
+is_replay_too_slow() {
+  local began='' from='' needed=0 limit
+  [ $((received - replayed)) -gt "$max_catch_up" ] || { forget replay-sample; return 1; }
+  [ ! -s "$state/replay-sample" ] || read -r began from needed <"$state/replay-sample"
+  read_clock
+  if [ -z "$began" ] || [ $((now - began)) -ge 500 ]; then
+    [ "$replayed" -le "${from:-$replayed}" ] || needed=$(((received - replayed) * (now - began) / (replayed - from) / 100))
+    remember replay-sample "$now $replayed $needed"
+  fi
+  recall limit step-limit
+  [ "$needed" -gt "${limit:-115}" ]
 }
 
 is_replay_stopped() {
@@ -174,7 +192,7 @@ follow_primary() {
     # This allows a switchover, in which the primary offers its shutdown checkpoint.
     set_replication asynchronous
     set_eligible yes
-    : >"$state/streamed"
+    remember_flag streamed
   else
     forget streamed
   fi

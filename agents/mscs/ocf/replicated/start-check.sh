@@ -13,7 +13,8 @@ check_settings() {
   ! have_files_changed || forget since-settings
   if [ -n "$start_error" ]; then is_due settings 300; else is_due settings 3000; fi || return 0
   [ "$standing" = none ] || remove_overrides
-  printf '%s\n' "$settings_file" "${settings_file%/*}/pg_hba.conf" "${settings_file%/*}/conf.d" "$data/postgresql.auto.conf" >"$state/watched"
+  printf '%s\n' "$settings_file" "${settings_file%/*}/pg_hba.conf" "${settings_file%/*}/conf.d" "$data/postgresql.auto.conf" >"$state/watched" ||
+    note_failed_write
   if capture setting port "$settings_file"; then
     forget fallback
     ! is_our_server || write_settings
@@ -22,10 +23,10 @@ check_settings() {
   else
     cause=$(printf '%s\n' "$said" | sed -E 's/^.*(LOG|FATAL): +//; /^.*(HINT|DETAIL): /d' | sed -n '1h; 1!{$H}; ${g; s/\n/; /; p}')
     [ -s "$state/last-good.conf" ] || save_good_settings "error IS NULL"
-    if setting port "$state/last-good.conf" >/dev/null 2>&1; then : >"$state/fallback"; else forget fallback; fi
+    if setting port "$state/last-good.conf" >/dev/null 2>&1; then remember_flag fallback; else forget fallback; fi
   fi
   start_error=${cause:+"PostgreSQL cannot start with the saved settings of $me: $cause. Correct them."}
-  printf '%s\n' "$start_error" >"$state/start-error"
+  remember start-error "$start_error"
 }
 
 have_files_changed() {
@@ -43,9 +44,9 @@ save_good_settings() {
   query 2 "SELECT format(E'%s = \\'%s\\'\\n#%s', name, regexp_replace(setting, E'[\\\\\\\\\\']', E'\\\\&\\\\&', 'g'), sourcefile)
     FROM pg_file_settings WHERE name IS NOT NULL AND $1
       AND sourcefile <> current_setting('config_file') AND sourcefile NOT LIKE '%/postgresql.auto.conf' ORDER BY seqno" || return 0
-  (umask 077; printf '%s\n' "$said" >"$state/last-good.new")
-  chown "$OCF_RESKEY_user" "$state/last-good.new"
-  sed -n 's/^#//p' "$state/last-good.new" | uniq >>"$state/watched"
+  (umask 077; printf '%s\n' "$said" >"$state/last-good.new") && chown "$OCF_RESKEY_user" "$state/last-good.new" ||
+    note_failed_write || return
+  sed -n 's/^#//p' "$state/last-good.new" | uniq >>"$state/watched" || note_failed_write
   # The admin can have saved a file in between.
   cmp -s "$state/last-good.new" "$state/last-good.conf" || ! setting port "$state/last-good.new" >/dev/null 2>&1 ||
     mv "$state/last-good.new" "$state/last-good.conf"
@@ -76,7 +77,7 @@ find_start_error() {
   reserved=$(($(saved superuser_reserved_connections) + $(saved reserved_connections)))
   [ "$(saved max_connections)" -gt "$reserved" ] || echo "max_connections must be more than the $reserved reserved connections"
   case "$(saved ssl)" in on | t* | y* | 1) find_tls_error ;; esac
-  saved hba_file >>"$state/watched"
+  saved hba_file >>"$state/watched" || forget watched
   # The error itself can quote a password.
   [ -z "$(saved hba_line)" ] || echo "line $(saved hba_line) of $(saved hba_file) is invalid"
   find_missing_library

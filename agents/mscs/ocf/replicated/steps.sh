@@ -13,7 +13,9 @@ carry_out_rules() {
     case "$decision" in done | eligible | failed | refused) outcome=$decision; break ;; esac
     "$decision" || { outcome=failed; break; }
   done
+  [ "$outcome:$is_memory_full:$failure" != failed:yes: ] || fail "Cannot write to $state"
   update_vote
+  update_guard
   return 0
 }
 

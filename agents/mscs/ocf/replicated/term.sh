@@ -1,5 +1,5 @@
 # The witness's term, which decides the node that continues when the two lose contact (docs/internals/decisions/0024).
-# State files: answer since-poll since-revoked term
+# State files: answer reported since-poll since-revoked term
 
 arbiter=${OCF_RESKEY_CRM_meta_bulkhead_arbiter:-fencing}
 # The pair's certificate, its key and the CA certificate.
@@ -11,7 +11,7 @@ term='' term_state=none quorum=unsure
 # The witness's reply to the last request, and to this call's claim.
 reply='' claim_reply=''
 # The parts of a reply, and what the admin is shown.
-answer='' current_term='' witness=''
+answer='' current_term='' witness_wal='' witness=''
 
 # Sets $witness_address, $token_ms and $lease_ms.
 read_witness() {
@@ -29,34 +29,46 @@ recall_term() {
   [ ! -s "$state/term" ] || read -r term term_state <"$state/term"
 }
 
-# ask_witness VERB: sets $reply to the term that it asked about, the answer, and the witness's current term.
-ask_witness() {
+# ask_witness VERB [POSITION]: sets $reply to the term that it asked about, the answer, and the witness's current term and WAL position.
+ask_witness() { ask_witness_as "$me" "$@"; }
+
+ask_witness_as() {
   local witness_seconds
   read_witness
   # The answer and the renewer's pause of 1 s must fit into the lease. The next poll is due after 5 s.
   witness_seconds=$((lease_ms > 6000 ? 5 : lease_ms / 1000 - 1))
-  reply=$(echo "$1 $instance ${term:--} $me" | timeout "$witness_seconds" openssl s_client -quiet -connect "$witness_address:$term_port" \
+  reply=$(echo "$2 $instance ${term:--} $1 wal=${3:--}" | timeout "$witness_seconds" openssl s_client -quiet -connect "$witness_address:$term_port" \
     -cert "$witness_keys" -CAfile "$witness_keys" -verify_return_error -verify_hostname 'Qnetd Server' 2>/dev/null)
   case "$reply" in 'open '* | 'won '* | 'closed '*) ;; *) reply=silent ;; esac
   reply="${term:--} $reply"
 }
 
-# It runs in the background, so that a lost witness delays no check.
+# poll_witness POSITION: runs in the background, so that a lost witness delays no check. A new WAL position is reported at once.
 poll_witness() {
-  [ "$arbiter" = witness ] && is_due poll 500 || return 0
+  local reported
+  [ "$arbiter" = witness ] || return 0
   recall_term
-  in_background store_answer
+  recall_answer
+  recall reported reported
+  is_due poll 500 || { [ -n "$witness_wal" ] && [ "${1:-$reported}" != "$reported" ]; } || return 0
+  remember reported "$1"
+  in_background store_answer "$1"
 }
 
 store_answer() {
-  ask_witness read
-  echo "$reply" >"$state/answer.$$" && mv "$state/answer.$$" "$state/answer"
+  ask_witness read "$1"
+  remember answer "$reply"
 }
 
-# use_answer REPLY: sets $answer and $current_term. An answer about another term says nothing about this one.
+# Before a promotion, a node that may have been set back doesn't rely on the last poll.
+ask_for_wal() {
+  [ "$arbiter" != witness ] || [ ! -s "$state/last-record" ] || store_answer ''
+}
+
+# use_answer REPLY: sets $answer, $current_term and $witness_wal. An answer about another term says nothing about this one.
 use_answer() {
   local asked
-  read -r asked answer current_term _ <<END
+  read -r asked answer current_term witness_wal _ <<END
 $1
 END
   [ "$asked" = "${term:--}" ] || answer=unknown
@@ -76,30 +88,31 @@ can_win_term() {
 
 forget_answer() { forget answer since-poll; }
 forget_claim() { claim_reply=''; }
-forget_term() { forget term; }
+forget_term() { forget term since-poll; }
+resume_term() { remember term "$1 stored"; }
 restart_quorum_wait() { forget since-revoked; }
 
 propose_term() {
-  echo "$current_term proposed" >"$state/term"
-  echo "$current_term open $current_term" >"$state/answer"
+  local proposed="$current_term"
+  give_up_term && remember answer "$proposed open $proposed" && remember term "$proposed proposed"
 }
 
-confirm_term() { echo "$term agreed" >"$state/term"; }
+confirm_term() { remember term "$term agreed" && log_event "agreed on a term"; }
 
 accept_term() {
-  keep_lease
-  echo "$peer_term agreed" >"$state/term"
-  forget since-poll
+  keep_lease && erase_stored_term && remember term "$peer_term agreed" && forget since-poll && log_event "agreed on a term"
 }
 
-give_up_term() { forget_term; }
+give_up_term() { erase_stored_term && forget_term; }
 
 claim_term() {
   ask_witness claim
   claim_reply=$reply
   use_answer "$reply"
   log_event "claimed the witness's term: $answer"
-  [ "$answer" = won ] || forget_answer
+  [ "$answer" = won ] || { forget_answer; return; }
+  # A snapshot with the machine's memory brings back even a grant.
+  case "$action:$witness_wal" in promote:[1-9]*) [ "${received:-0}" -ge "$witness_wal" ] || note_last_record ;; esac
 }
 
 # Sets $quorum for a primary that waits for its replica. Corosync reports the old quorum until it has the witness's vote,

@@ -1,12 +1,24 @@
 # Asks for the witness's vote in a split. corosync-qdevice looks for this file (packages/pacemaker/src/corosync/write-conf.ts).
-# State files: vote
+# State files: vote vote-repeated
 
-# It uses the facts of the last decision. The file is empty, so it can be created although /run is full.
+# It uses the facts of the last decision.
 update_vote() {
+  local before='done'
+  [ ! -e "$state/vote" ] || before=eligible
   decide vote
-  if [ "$decision" != eligible ]; then
-    forget vote
-  elif [ ! -e "$state/vote" ]; then
-    true >"$state/vote" || log_event "cannot ask for the witness's vote"
-  fi
+  case "$before:$decision" in
+    eligible:done) forget vote ;;
+    done:eligible) remember_flag vote ;;
+  esac
+  # corosync-qdevice normally looks only when the membership changes, which is before a replica takes over.
+  case "$fact_peer" in
+    absent | unknown) [ "$decision" = "$before" ] || { remember_flag vote-repeated; in_background set_vote_mode on; } ;;
+    *) [ ! -e "$state/vote-repeated" ] || { set_vote_mode sync && forget vote-repeated; } ;;
+  esac
+}
+
+# An adopted cluster keeps its own heuristics.
+set_vote_mode() {
+  grep -q 'exec_data: .*bulkhead' "$corosync_conf" || return 0
+  timeout 5 corosync-cmapctl -s quorum.device.heuristics.mode str "$1" || { log_event "cannot ask for the witness's vote"; return 1; }
 }

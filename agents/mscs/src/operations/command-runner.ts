@@ -6,6 +6,7 @@
 import { errorText, type Refusal, refusalLine } from "@bulkhead/core/fleet";
 import {
   affectedGroups,
+  type ClusterView,
   commandDeadlineS,
   namesOf,
   type PairCommand,
@@ -48,6 +49,9 @@ export interface CommandRunnerOptions extends WaitContext {
   /** Called whenever an operation finishes. */
   onFinished(): void;
 }
+
+/** Most pins are those of the other node's move, which the check must not slow down. */
+const pinCheckMs = 5_000;
 
 export type CommandRunner = ReturnType<typeof createCommandRunner>;
 
@@ -101,8 +105,24 @@ export function createCommandRunner(options: CommandRunnerOptions) {
     }));
   }
 
+  /** Since when a group has been pinned without a command on this node. */
+  let pinnedSince: number | null = null;
+
   return {
+    /** Call it on every view. A pin that this node has removed during a split comes back with the other node's configuration. */
+    async removeLeftPins({ groups }: ClusterView): Promise<void> {
+      const isLeft =
+        groups.some(({ isPinned }) => isPinned) && store.acts().every(({ state }) => state !== "running");
+      pinnedSince = isLeft ? (pinnedSince ?? clock.monotonicMs()) : null;
+      if (pinnedSince === null || clock.monotonicMs() - pinnedSince < pinCheckMs) return;
+      [pinnedSince, recovery] = [null, null];
+      await recover().catch((error: unknown) =>
+        log.warn({ error: errorText(error) }, "cannot remove the constraint of a move"),
+      );
+    },
+
     async submit(request: CommandRequest) {
+      pinnedSince = null;
       // A later cleanup would undo this command. Some commands must also work without Pacemaker.
       await recover().catch(() => undefined);
       const known = store.find(request.id);

@@ -68,7 +68,7 @@ async function runRetryAction(
   if (action === "unmark") await actions.markRetried(id, false);
   if (action !== "retry") return;
   if (seen.retriedOn?.includes(node) !== true) {
-    log.info({ id, lastFailure: seen.lastFailure }, "retrying a resource that failed to start on this node");
+    log.info({ id, lastFailure: seen.lastFailure }, "retrying a resource that has failed on this node");
     if ((stateOn(seen, node) ?? seen.state) !== "online") await actions.markRetried(id, true);
   }
   await actions.clearOn(id, node);

@@ -127,3 +127,9 @@ it("reports a queue that cannot be read, unless a probe checks the server", asyn
   expect(await node({}, "no ss").run(120)).toEqual(["unwatched"]);
   expect(await node({ probe }, "no ss").run(120)).toEqual(["passing"]);
 });
+
+it("reports a replicated primary whose check proves nothing, and does not restart it", async () => {
+  const rig = node({ type: "replicatedPostgresql", looksAliveS: null });
+  expect(await rig.run(9)).toEqual([]);
+  expect(await rig.run(60)).toEqual(["unproven"]);
+});

@@ -14,6 +14,7 @@ import {
 import { type Probe, type ProbeOutcome, probesOf } from "@bulkhead/core/probes";
 import type { PacemakerActions } from "@bulkhead/pacemaker";
 import type { ModuleContext } from "@bulkhead/runtime";
+import { proofAgeMs } from "./primary-proof.ts";
 import type { QueueWatch } from "./queue-watch.ts";
 import { ServerProbes } from "./server-probes.ts";
 
@@ -126,7 +127,8 @@ export class ServerWatch {
       // The queue may be that of the previous run.
       const queue = found ? { ...found, stalledMs: Math.min(found.stalledMs, ageMs) } : null;
       const queueError = hasWatchedQueue(server) ? queueWatch.error : null;
-      return { ...server, node, view, ageMs, verdict, hasPassed, origin, queue, queueError };
+      const proof = server.resource.type === "replicatedPostgresql" && { proofAgeMs: proofAgeMs(server.id) };
+      return { ...server, node, view, ageMs, verdict, hasPassed, origin, queue, queueError, ...proof };
     });
   }
 

@@ -106,7 +106,7 @@ function nodeIn(home: string, number: number): ReplicatedNode {
     PGHOST: directory,
     PCMK_logfile: `${home}/attributes/log`,
   };
-  const mounts = `mount --bind ${home}/corosync /etc/corosync; mount --bind ${directory} /var/log`;
+  const mounts = `mount --bind ${home}/corosync /etc/corosync; mount --bind ${directory} /var/log; mount --bind ${directory} /var/lib/corosync`;
   let openLog = ":";
   const attribute = (title: string): string => {
     const file = `${env.ATTRIBUTES}/${title}-sql.db@${name}`;

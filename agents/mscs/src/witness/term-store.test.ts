@@ -2,6 +2,7 @@
 import { appendFileSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { parseTermRequest } from "@bulkhead/core/mscs/replication";
 import { expect, it, onTestFinished } from "vitest";
 import { openTermStore } from "./term-store.ts";
 
@@ -50,4 +51,13 @@ it("stops answering while it cannot write, and grants nothing meanwhile", () => 
   expect(() => ask("claim", term)).toThrow("EISDIR");
   rmSync(`${path}.new`, { recursive: true });
   expect(ask("claim", term, { node: "db-2" })[0]).toBe("won");
+});
+
+it("keeps the last reported WAL position, and shows it only to nodes that ask for it", () => {
+  const { path, clock, term } = witness();
+  const ask = (line: string) => openTermStore(path, clock)("data", parseTermRequest(line)!);
+  const report = (wal: string) => ask(`read sql.db ${term} db-1 wal=${wal}`).split(" ")[2];
+  expect(["-", "9000", "16384", "-", "8000"].map(report)).toEqual(["-", "9000", "9000", "9000", "8000"]);
+  expect(ask(`read sql.db ${term} db-2`)).toBe(`open ${term}`);
+  expect(ask(`claim sql.db ${term} db-2 wal=-`)).toMatch(/^won \w+ 8000$/);
 });

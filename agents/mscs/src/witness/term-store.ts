@@ -1,13 +1,18 @@
 /** The witness's terms, on its disk. */
 import { randomBytes } from "node:crypto";
-import { answerTermRequest, type TermRecord, type TermRequest } from "@bulkhead/core/mscs/replication";
+import {
+  answerTermRequest,
+  type TermRecord,
+  type TermRequest,
+  withReportedWal,
+} from "@bulkhead/core/mscs/replication";
 import { parsed, unreadable } from "@bulkhead/protocol";
 import { type Clock, createStateFile } from "@bulkhead/runtime";
 
 /** A witness that could not store a claim must stop answering before a failover depends on it. */
 const writeTestMs = 10_000;
 
-/** Returns `ANSWER CURRENT-TERM` once the record is durable, and throws if it cannot be stored. */
+/** Returns `ANSWER CURRENT-TERM [POSITION]` once the record is durable, and throws if it cannot be stored. */
 export type AnswerTerm = (pair: string, request: TermRequest) => string;
 
 export function openTermStore(path: string, clock: Pick<Clock, "monotonicMs">): AnswerTerm {
@@ -23,7 +28,8 @@ export function openTermStore(path: string, clock: Pick<Clock, "monotonicMs">): 
   return (pair, request) => {
     const key = `${pair} ${request.resource}`;
     const stored = records.get(key);
-    const { record, answer } = answerTermRequest(stored, request, randomBytes(12).toString("hex"));
+    const { record: decided, answer } = answerTermRequest(stored, request, randomBytes(12).toString("hex"));
+    const record = withReportedWal(decided, request);
     if (record !== stored || clock.monotonicMs() - writtenAt >= writeTestMs) {
       const next = new Map(records).set(key, record);
       writtenAt = Number.NEGATIVE_INFINITY;
@@ -31,6 +37,7 @@ export function openTermStore(path: string, clock: Pick<Clock, "monotonicMs">): 
       records = next;
       writtenAt = clock.monotonicMs();
     }
-    return `${answer} ${record.term}`;
+    // Version 0.5 compares the whole line.
+    return `${answer} ${record.term}${request.wal === undefined ? "" : ` ${record.wal ?? "-"}`}`;
   };
 }

@@ -108,13 +108,15 @@ function installedPaths({ root }: NodePaths): string[] {
 
 /** The resource agents, and the state that they keep after a stop. */
 function resourceAgentPaths(root: string): string[] {
-  const shared = "run/resource-agents";
-  const states = existsSync(join(root, shared)) ? readdirSync(join(root, shared)) : [];
+  const oursIn = (shared: string): string[] =>
+    (existsSync(join(root, shared)) ? readdirSync(join(root, shared)) : [])
+      .filter((name) => name.startsWith("bulkhead-"))
+      .map((name) => join(shared, name));
   return [
     "usr/lib/ocf/resource.d/bulkhead",
     "run/bulkhead-message-queue",
     "run/bulkhead-samba",
-    ...states.filter((name) => name.startsWith("bulkhead-")).map((name) => join(shared, name)),
+    ...["run/resource-agents", "var/lib/corosync"].flatMap(oursIn),
   ].map((path) => join(root, path));
 }
 

@@ -3,7 +3,7 @@
 import { fullUnitName, outputText, serviceId } from "../fleet/index.ts";
 import { missingPrimary } from "../mscs/checks/takeover.ts";
 import { prerequisiteGroups } from "../mscs/commands/group-links.ts";
-import { waitsForFencing } from "../mscs/fencing/needs.ts";
+import { hasReplicatedDatabase, waitsForFencing } from "../mscs/fencing/needs.ts";
 import type { FailoverCause, FailoverRecord } from "../mscs/history/failovers.ts";
 import { isOutOfConnections, outageOf, placeOf, servingNodes } from "../mscs/live/instances.ts";
 import type { ClusterView, GroupView } from "../mscs/live/view.ts";
@@ -28,8 +28,8 @@ import { atRisk, down, off, partlyDown, unknown, up } from "./status.ts";
 export interface PairEvidence {
   /** The most reliable current view; null if neither node has one. */
   view: ClusterView | null;
-  /** Both nodes. `ageMs` is the age of the node's last report, or 0 if there is none. */
-  nodes: readonly { node: string; isFresh: boolean; ageMs: number }[];
+  /** Both nodes. `ageMs` is the age of the node's last report, or 0 if there is none. `isBlind`: its Pacemaker doesn't respond. */
+  nodes: readonly { node: string; isFresh: boolean; ageMs: number; isBlind?: boolean }[];
   /** Newest first, with times by the controller's clock. */
   failovers: readonly FailoverRecord[];
   /** An admin's command is in progress. */
@@ -164,9 +164,18 @@ function partialStatus(facts: Facts): Status | null {
   return { ...partlyDown("transition", say("partly-running", facts)), isPlanned };
 }
 
-function servingStatus({ pair, group, seen, nodes }: Facts): Status {
+/** Only its own node can say that a replicated primary's checks still run. */
+function isPrimaryUnheard({ group, seen, evidence }: Facts): boolean {
+  const isUnheard = evidence.nodes.some(
+    ({ node, isFresh, isBlind }) => node === seen.owner && (!isFresh || isBlind),
+  );
+  return isUnheard && hasReplicatedDatabase(group);
+}
+
+function servingStatus(facts: Facts): Status {
+  const { pair, group, seen, nodes } = facts;
   const serving = ownersOf(nodes);
-  if (serving.length > 0 && serving.every(({ health }) => health === "silent"))
+  if (isPrimaryUnheard(facts) || (serving.length > 0 && serving.every(({ health }) => health === "silent")))
     return unknown("no-report", say("owner-silent", seen));
   if (placeOf(seen) === null && seen.resources.length > 0) return down("unassigned", say("scattered", pair));
   const sick = serversStatus(group, seen);

@@ -30,6 +30,7 @@ import {
   runningCopy,
   staleReplica,
 } from "../mscs/testing/sample-replicas.ts";
+import type { MscsGroup, MscsResource } from "../mscs/types.ts";
 import { judgeGroup } from "./group.ts";
 
 const policy = samplePair({
@@ -170,6 +171,58 @@ describe("a replica", () => {
     expect(shown?.state).toBe("online");
     expect(shown?.resources[0]?.instances?.map(({ state }) => state)).toEqual(["online", "failed"]);
   });
+});
+
+describe("replicated PostgreSQL", () => {
+  const database = (waitForFencing: boolean) =>
+    sampleGroup({
+      resources: sampleGroup().resources.map((one) =>
+        one.name === "db" ? ({ ...one, type: "replicatedPostgresql", waitForFencing } as MscsResource) : one,
+      ),
+    });
+
+  function actionFor(group: MscsGroup, seen: GroupView) {
+    const failedOn = [{ node: "db-1", count: 4, hard: null }];
+    const view = viewOf({ ...seen, resources: seen.resources.map((item) => ({ ...item, failedOn })) });
+    const subject = retrySubjects(samplePair({ groups: [group] }), view).find(
+      ({ resource }) => resource.name === "db",
+    )!;
+    return stepRetry(
+      { ...noRetries, restingSince: 0 },
+      { ...subject, view, node: "db-1", needs: {}, now: 5_000 },
+    ).action;
+  }
+
+  it("is retried beyond its restart threshold, unlike other resources", () => {
+    const banned = replicatedGroup({ ...stopped, state: "failed" }, stopped);
+    expect([actionFor(database(true), banned), actionFor(sampleGroup(), banned)]).toEqual(["retry", null]);
+  });
+
+  it("is retried after a failed stop, unless that is left to fencing", () => {
+    const blocked = replicatedGroup({ ...staleReplica, state: "failed" }, stopped);
+    expect([actionFor(database(false), blocked), actionFor(database(true), blocked)]).toEqual([
+      "retry",
+      null,
+    ]);
+  });
+
+  it.each([{ isFresh: false }, { isBlind: true }])(
+    "is not up on the word of the replica's node, if the primary's has %j",
+    (change) => {
+      const stateWith = (silent: string) => {
+        const nodes = policy.nodes.map(({ node }) => ({
+          node,
+          isFresh: true,
+          ageMs: 0,
+          ...(node === silent && change),
+        }));
+        const view = viewOf(replicatedGroup(primary, replica));
+        return judgeGroup(policy, database(false), { view, nodes, failovers: [], isOperationRunning: false })
+          .state;
+      };
+      expect([stateWith("db-1"), stateWith("db-2")]).toEqual(["unknown", "up"]);
+    },
+  );
 });
 
 describe("a group without a primary", () => {

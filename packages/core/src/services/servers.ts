@@ -45,6 +45,11 @@ const say = defineMessages({
       `the probe of ${name} on ${node} cannot run (${text})`,
       `Install what it needs on ${node}, or correct it in the fleet file.`,
     ),
+  unproven: ({ name, node }: Server) =>
+    explain(
+      `no recent check has shown that a new client of ${name} on ${node} can commit`,
+      `Check that the user postgres can log in on ${node}, and that the node's disks respond.`,
+    ),
   unwatched: ({ name, node, text }: Server) =>
     explain(
       `the agent cannot check whether ${name} on ${node} accepts connections (${text})`,
@@ -83,6 +88,7 @@ function statusOf(
   if (kind === "outage" || kind === "unaccepted") return fail("stalled", message);
   if (kind === "impairment") return partlyDown("impaired", message);
   if (kind === "failing") return fail("probe-failing", message);
+  if (kind === "unproven") return unknown("no-report", message);
   if (kind === "starting") return { ...fail("transition", message), isPlanned: failCount === 0 };
   return unknown(kind === "on-trial" ? "probe-on-trial" : "probe-unable", message);
 }

@@ -38,7 +38,9 @@ it("waits for both nodes if there is no witness", () => {
 it("lets the witness prefer the node with a replicated database's data, which needs no restart of qdevice", () => {
   const groups = [{ resources: [{ type: "replicatedPostgresql" }] }] as never;
   const text = corosyncConf({ ...pairPolicy, groups });
-  expect(text).toMatch(/ {4}heuristics {\n +mode: sync\n +exec_data: .*\/vote"\n {4}}\n {2}}/);
+  expect(text).toMatch(
+    / {4}heuristics {\n +mode: sync\n +interval: 1000\n +exec_data: .*\/vote"\n {4}}\n {2}}/,
+  );
   expect(deviceSettings(text)).toBe(deviceSettings(corosyncConf(pairPolicy)));
 });
 

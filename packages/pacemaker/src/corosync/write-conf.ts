@@ -36,6 +36,8 @@ const witnessTimeoutMaxMs = 120_000;
 /** In a split, the witness prefers the node on which this succeeds. The resource agent writes the file (ocf/replicated/vote.sh). */
 const voteForData = nested("heuristics", [
   "mode: sync",
+  // Only while the resource agent has set the mode to `on`.
+  "interval: 1000",
   'exec_data: /bin/sh -c "ls /run/resource-agents/bulkhead-*.d/vote"',
 ]);
 

@@ -8,7 +8,15 @@ import {
   type Rules,
   type Step,
 } from "@bulkhead/core/mscs/replication";
-import { effects, isFollower, isRunning, observe, poweredOff, type SimNode } from "./node.ts";
+import {
+  effects,
+  isFollower,
+  isRunning,
+  observe,
+  poweredOff,
+  poweredOffWithTerm,
+  type SimNode,
+} from "./node.ts";
 
 export interface Setup {
   /** With `witness`, a call can still have the other setting, as it does while an admin changes it. */
@@ -68,6 +76,8 @@ function passingFaults({
   } as const;
   return [
     { stream: "stalled", history: "diverged" },
+    { history: "diverged", peerMayLack: standing === "shared" ? "yes" : "no" },
+    ...(server === "writable" ? [{ aborted: "yes", waited: "briefly" } as const] : []),
     { steering: "unknown", startable: "no" },
     { history: standing === "replica" || standing === "shared" ? "broken" : "follows" },
     { barrier: barrier === "found" ? "failed" : barrier },
@@ -78,6 +88,7 @@ function passingFaults({
     { peerOffer: peerOffer === "replayed" ? "received" : peerOffer, walEnd: "unknown" },
     { launch: server === "readonly" ? "outdated" : "current" },
     { peerClaims: "never" },
+    { peerClaims: "soon" },
     // The network is split, or Pacemaker does not answer.
     { ...unseen, peer: "absent" },
     { ...unseen, peer: "unknown", record: "current" },
@@ -167,7 +178,10 @@ export function nodeEvents(rules: Rules, setup: Setup): (node: SimNode, around: 
     const healthy = healthyFacts(node, around, setup);
     const now = healthy.at(-1)?.[1][0] as Observations;
     const forced = setup.mayForce ? forcedFacts(node, now, around) : [];
-    const cases: typeof healthy = [...healthy, ["fault", [...faultyFacts(now, around, setup), ...forced]]];
+    // The witness may or may not have heard of the commits that a snapshot lacks.
+    const heard = node.isSetBack ? [{ ...now, witnessWal: "later" } as const] : [];
+    const faulty = [...faultyFacts(now, around, setup), ...forced, ...heard];
+    const cases: typeof healthy = [...healthy, ["fault", faulty]];
     const calls = possibleCalls(node, around);
     const taken = new Set<string>();
     return cases.flatMap(([kind, variants]) => {
@@ -207,7 +221,10 @@ export function nodeEvents(rules: Rules, setup: Setup): (node: SimNode, around: 
     )
       events.push(fault("is restored from a snapshot", { isSetBack: true }));
     if (node.status === "off") return events;
-    events.push(fault(powerLoss, poweredOff(node)));
+    events.push(
+      fault(powerLoss, poweredOff(node)),
+      fault("loses power after storing its term", poweredOffWithTerm(node)),
+    );
     if (isRunning(node)) events.push(fault("has a server crash", { server: "crashed", inForce: 0 }));
     if (node.server === "writable") events.push(usual("reloads its settings", { inForce: node.awaited }));
     if (node.status === "detached") return events;

@@ -74,6 +74,7 @@ function recoveriesOf(setup: Setup): Recovery[] {
         node.published !== null &&
         (canWin(node, peer) || node.standing === "sole") &&
         ((node.standing === "replica" && node.grant === "reached") ||
+          node.isTermStored ||
           (hasWitness && node.standing === "shared" && node.role !== "primary") ||
           (node.server === "writable" && !node.isInterrupted)),
       through: ["usual", "witness"],

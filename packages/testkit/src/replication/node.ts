@@ -50,6 +50,8 @@ export interface SimNode {
   offer: Position | "revoked";
   term: Term;
   isTermAgreed: boolean;
+  /** The term is from before a reboot. */
+  isTermStored: boolean;
 
   /** The witness's record. Both nodes have the same `openTerm`, which is 0 if neither knows the current one. */
   openTerm: Term;
@@ -88,8 +90,18 @@ export function poweredOff(disk: Pick<SimNode, Lasting>): SimNode {
     offer: "none",
     term: 0,
     isTermAgreed: false,
+    isTermStored: false,
     openTerm: disk.openTerm,
     hasWon: false,
+  };
+}
+
+/** The same, with the agreed term on its disk. */
+export function poweredOffWithTerm(node: SimNode): SimNode {
+  const { session, term, isTermAgreed, hasWon } = node;
+  return {
+    ...poweredOff(node),
+    ...(isTermAgreed && { session, term, isTermAgreed, isTermStored: true, hasWon }),
   };
 }
 
@@ -113,9 +125,10 @@ function lineageOf({ standing, descendsFromForced, seen }: SimNode): Observation
 function termFacts(node: SimNode): Pick<Observations, "term" | "peerTerm" | "witness"> {
   const { term, isTermAgreed, openTerm, hasWon } = node;
   const peerTerm = node.seen?.term ?? 0;
+  const agreed = node.isTermStored ? "stored" : "agreed";
   const answer = hasWon ? "won" : term === openTerm ? "open" : "closed";
   return {
-    term: term === 0 ? "none" : isTermAgreed ? "agreed" : "proposed",
+    term: term === 0 ? "none" : isTermAgreed ? agreed : "proposed",
     peerTerm: peerTerm === 0 ? "none" : peerTerm === term ? "same" : "other",
     witness: term === 0 ? "closed" : answer,
   };
@@ -150,6 +163,9 @@ export function observe(node: SimNode, arbiter: Observations["arbiter"]): Observ
     lineage: lineageOf(node),
     peerWal: node.isSetBack && seen?.standing === "replica" ? "longer" : "unknown",
     server: !isRunning(node) ? "stopped" : server === "writable" ? "writable" : "readonly",
+    witnessWal: "covered",
+    peerMayLack: "no",
+    aborted: "no",
     startable: "yes",
     clean: server === "clean" ? "yes" : "no",
     launch: "current",
@@ -176,7 +192,7 @@ const newSession = 9;
 /** The witness's current term, while it has no number. */
 export const newTerm = 9;
 
-const noTerm = { term: 0, isTermAgreed: false, hasWon: false } as const;
+const noTerm = { term: 0, isTermAgreed: false, isTermStored: false, hasWon: false } as const;
 
 function marked(standing: Standing, sharedWith = 0): Partial<SimNode> {
   // The worst case: a node that begins to follow lacks commits.
@@ -184,15 +200,15 @@ function marked(standing: Standing, sharedWith = 0): Partial<SimNode> {
   return { standing, sharedWith, descendsFromForced: false, offer: "none", ...noTerm, ...commits };
 }
 
-/** Only a peer that the node reaches can show that it was set back, so the loss counts only then. */
+/** Only a peer or a witness that the node reaches can show that it was set back, so the loss counts only then. */
 const served = (
   { hasAllCommits, awaited }: SimNode,
-  { launch, peerWal }: Observations,
+  { launch, peerWal, witnessWal }: Observations,
 ): Partial<SimNode> => ({
   server: "writable",
   isPromoted: true,
   inForce: awaited,
-  hasAllCommits: hasAllCommits && launch === "current" && peerWal !== "longer",
+  hasAllCommits: hasAllCommits && launch === "current" && peerWal !== "longer" && witnessWal !== "later",
   isSetBack: false,
 });
 
@@ -226,6 +242,7 @@ export const effects: Record<
   give_up_term: () => [noTerm],
   mark_sole: () => [marked("sole")],
   mark_winner: ({ sharedWith }) => [marked("sole", sharedWith)],
+  mark_survivor: () => [marked("sole")],
   // The admin has accepted the loss of every commit that it lacks.
   mark_forced: () => [
     { ...marked("forced"), descendsFromForced: true, hasAllCommits: true, isSetBack: false },
@@ -235,6 +252,7 @@ export const effects: Record<
   mark_stale: () => [marked("stale")],
   start_standby: () => [{ server: "readonly" }],
   start_primary: (node, _, facts) => [served(node, facts)],
+  restart_primary: ({ awaited }) => [{ inForce: awaited }],
   promote_server: (node, _, facts) => [served(node, facts)],
   stop_server: ({ server }) => [{ server: server === "writable" ? "clean" : "crashed", inForce: 0 }],
   become_primary: () => [{ role: "primary" }],

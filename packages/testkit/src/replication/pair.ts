@@ -15,7 +15,8 @@ type Visit = (name: string, kind: EventKind, next: SimPair) => void;
 export const isMember = ({ status }: SimNode): boolean => status === "member";
 
 function streams(node: SimNode, peer: SimNode): boolean {
-  const isReceiving = peer.session !== 0 && isRunning(peer) && peer.server !== "writable";
+  const isReceiving =
+    peer.status !== "off" && peer.session !== 0 && isRunning(peer) && peer.server !== "writable";
   return isReceiving && isRunning(node) && !isFollower(node.standing) && node.standing !== "none";
 }
 

@@ -28,6 +28,9 @@ const mayStay = `count(*) FILTER (WHERE backend_type = 'client backend')
   AND bool_and(CASE pid WHEN pg_backend_pid() THEN backend_start > pg_conf_load_time()
     ELSE state IS DISTINCT FROM 'active' OR query !~* '(create|alter|drop)[[:space:]]+database' END)`;
 
+/** What `find_acknowledged` in the resource agent reports for a synchronous primary. */
+const acknowledged = "SELECT max(flush_lsn - '0/0') FROM pg_stat_get_wal_senders() WHERE sync_state = 'sync'";
+
 interface Options {
   /** The resource's ID in the CIB. */
   id: string;
@@ -54,6 +57,7 @@ export class RestWatcher {
   #observedAfter = "";
   #loginAt = Number.NEGATIVE_INFINITY;
   #witness = { asked: "", at: 0 };
+  #reportedWal = "";
 
   constructor(options: Options) {
     this.#options = {
@@ -101,34 +105,53 @@ export class RestWatcher {
     return (await Promise.all(results)).every(Boolean);
   }
 
-  async #isServerAsExpected({ server, sql }: Expectation): Promise<boolean> {
+  async #isServerAsExpected({ server, sql, witness }: Expectation): Promise<boolean> {
     const now = this.#options.clock.monotonicMs();
     // A session that has closed waits for this too.
     if (now - this.#loginAt >= loginMs) {
       this.#loginAt = now;
       this.session.logIn(server);
     }
-    const answer = await this.session.ask(`SELECT ${mayStay}, (${sql}) FROM pg_stat_get_activity(NULL)`);
-    if (!answer?.startsWith("t")) this.session.close();
-    return answer === "t|t";
+    const answer = await this.session.ask(
+      `SELECT ${mayStay}, (${sql}), (${acknowledged}) FROM pg_stat_get_activity(NULL)`,
+    );
+    const [stays, isExpected, wal] = answer?.split("|") ?? [];
+    if (stays !== "t") this.session.close();
+    if (wal && witness !== "" && wal !== this.#reportedWal) this.#reportWal(witness, wal);
+    return stays === "t" && isExpected === "t";
+  }
+
+  /** The check doesn't wait for the witness's disk. A report that fails is repeated with the next observation. */
+  #reportWal(witness: string, wal: string): void {
+    askWitness(witness, ` wal=${wal}`).then(
+      (answer) => {
+        if (answer) this.#reportedWal = wal;
+      },
+      () => undefined,
+    );
   }
 
   async #isTermOpen({ witness }: Expectation): Promise<boolean> {
     const at = this.#options.clock.monotonicMs();
     if (witness === "" || (witness === this.#witness.asked && at - this.#witness.at < witnessMs - 500))
       return true;
-    const [address = "", resource, term, node] = witness.split(" ");
-    const answer = await askTlsLine({
-      host: address.replace(/^\[(.*)\]$/, "$1"),
-      port: termPort,
-      keys: readFileSync(termKeysFile, "utf8"),
-      server: "Qnetd Server",
-      line: `read ${resource} ${term} ${node}`,
-      timeoutMs: 2_000,
-    });
+    const [, , term] = witness.split(" ");
+    const answer = await askWitness(witness);
     if (answer === `open ${term}`) this.#witness = { asked: witness, at };
     return answer === `open ${term}`;
   }
+}
+
+function askWitness(witness: string, more = ""): ReturnType<typeof askTlsLine> {
+  const [address = "", resource, term, node] = witness.split(" ");
+  return askTlsLine({
+    host: address.replace(/^\[(.*)\]$/, "$1"),
+    port: termPort,
+    keys: readFileSync(termKeysFile, "utf8"),
+    server: "Qnetd Server",
+    line: `read ${resource} ${term} ${node}${more}`,
+    timeoutMs: 2_000,
+  });
 }
 
 function parseExpectation(text: string): Expectation {

@@ -32,9 +32,10 @@ export function pairEvidence(policy: MscsPolicy, live: LiveFleet, now: number): 
     ]);
   return {
     view: best?.view ?? null,
-    nodes: reports.map(({ node, isFresh, reportedAt }) => ({
+    nodes: reports.map(({ node, isFresh, reportedAt, status }) => ({
       node,
       isFresh,
+      isBlind: status !== null && status.view.engineBlind !== null,
       ageMs: now - (reportedAt ?? now),
     })),
     failovers: best ? newestFailovers(reports, best.from, live) : [],

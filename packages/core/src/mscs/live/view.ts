@@ -59,6 +59,7 @@ export type InstanceView = z.infer<typeof instanceView>;
  * - `unaccepted`: its server accepts no connections. `unwatched`: the agent cannot check that.
  * - `passing`, `failing`: the verdict of its probes. `unable`: one cannot run.
  * - `starting`: they have not passed since its start. `on-trial`: they have not passed since they were changed.
+ * - `unproven`: the check of a replicated primary has not logged in lately.
  */
 const observation = z.object({
   node: name,
@@ -72,6 +73,7 @@ const observation = z.object({
     "unable",
     "starting",
     "on-trial",
+    "unproven",
   ]),
   text: programOutput,
 });

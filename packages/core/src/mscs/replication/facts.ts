@@ -45,9 +45,15 @@ export interface Observations {
    * check. `unknown`: a node has not looked, or cannot.
    */
   peerWal: "unknown" | "pending" | "later_timeline" | "longer" | "same" | "shorter" | "earlier_timeline";
+  /** The last WAL position that a primary has reported to the witness. `covered`: this node has the WAL up to there. */
+  witnessWal: "unknown" | "later" | "covered";
+  /** The peer has taken over after its own reboot, in which it may have lost commits that the witness had not heard of. */
+  peerMayLack: YesOrNo;
 
   /** `foreign`: the pair did not start it. `busy`: the rejoin job controls it. */
   server: "stopped" | "exited" | "foreign" | "busy" | "hung" | "recovering" | "readonly" | "writable";
+  /** The primary's server has shut itself down, as it does after one of its processes has crashed. */
+  aborted: YesOrNo;
   /** The programs, settings and disk space allow a start. */
   startable: YesOrNo;
   /** The server was shut down as a primary, so it needs no recovery. */
@@ -56,7 +62,7 @@ export interface Observations {
   launch: "current" | "outdated";
   walEnd: "known" | "unknown";
 
-  /** A replica's session is a random name that lasts until the node or Pacemaker restarts. */
+  /** A replica's session is a random name that lasts until the node or Pacemaker restarts, unless it has an agreed term. */
   session: YesOrNo;
   /** How far the replica has come toward the WAL position that its session was offered. `unknown`: it cannot be queried. */
   peerOffer: "none" | "revoked" | "unknown" | "ahead" | "received" | "replayed";
@@ -78,12 +84,15 @@ export interface Observations {
 
   /** The way to choose the node that continues after a loss of contact. A call keeps the setting that it was scheduled with. */
   arbiter: "fencing" | "witness";
-  /** The witness's term that this node may claim. The replica proposes it, and the primary accepts it. */
-  term: "none" | "proposed" | "agreed";
+  /** The witness's term that this node may claim. The replica proposes it, and the primary accepts it. `stored`: it is from before a reboot. */
+  term: "none" | "proposed" | "agreed" | "stored";
   /** The term in the peer's record, against this node's. */
   peerTerm: "none" | "same" | "other";
-  /** Whether the peer can claim the term. `never`: it runs version 0.5, which takes over from a demoted primary without a claim. */
-  peerClaims: "yes" | "not_now" | "never";
+  /**
+   * Whether the peer can claim the term. `soon`: it is about to propose one. `never`: it runs version 0.5, which takes over from a demoted
+   * primary without a claim.
+   */
+  peerClaims: "yes" | "soon" | "not_now" | "never";
   /** The witness's last answer about this node's term. `closed`: it is not the current one, and this node has not won it. */
   witness: "unknown" | "silent" | "open" | "won" | "closed";
   /** `own`: Corosync has settled that this node keeps running. */

@@ -8,4 +8,5 @@ export {
   parseTermRequest,
   type TermRecord,
   type TermRequest,
+  withReportedWal,
 } from "./witness.ts";

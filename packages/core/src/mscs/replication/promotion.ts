@@ -3,6 +3,15 @@ import { alone, type Conditions, type Facts, follower, holder, type Rule, winnab
 
 const granted: Conditions = { standing: "replica", grant: "valid" };
 const lastPrimary: Conditions = { standing: holder, lineage: "same" };
+/** The peer cannot say whether it has continued. */
+const withoutPeer: Conditions = { peer: ["absent", "none"] };
+/** A reboot can set the data back, so the witness must vouch for it. */
+const rebooted: Conditions = {
+  ...withoutPeer,
+  standing: ["shared", "replica"],
+  term: "stored",
+  witnessWal: "covered",
+};
 
 export const right: readonly Rule<Facts["right"]>[] = [
   { when: { peerRole: "primary" }, isSafeguard: true, result: "not_now" },
@@ -14,15 +23,20 @@ export const right: readonly Rule<Facts["right"]>[] = [
   // A replica has only what its primary has flushed. A former primary can have more, which it never acknowledged.
   { when: { ...lastPrimary, peer: "replica", peerWal: "longer" }, isSafeguard: true, result: "set_back" },
   { when: { ...lastPrimary, peer: ["replica", "shared"], peerWal: "later_timeline" }, result: "set_back" },
+  { when: { witnessWal: "later" }, isSafeguard: true, result: "set_back" },
   // A peer that has just joined is about to publish its record.
   { when: { standing: alone, peer: "absent", peerNode: "online" }, result: "not_now" },
+  { when: { term: "stored", peer: "absent", peerNode: "online" }, result: "not_now" },
   { when: {}, onlyIf: { standing: alone }, result: "yes" },
+
+  { when: rebooted, onlyIf: { witness: "won" }, result: "yes" },
+  { when: { ...rebooted, witness: winnable }, result: "after_claiming" },
 
   { when: { standing: "shared" }, onlyIf: { peerGrant: "released" }, result: "yes" },
   { when: { standing: "shared", term: "agreed" }, onlyIf: { witness: "won" }, result: "yes" },
   { when: { standing: "shared", peer: "replica" }, result: "after_revoking" },
   {
-    when: { standing: "shared", peer: "absent", term: "agreed", witness: winnable },
+    when: { ...withoutPeer, standing: "shared", term: "agreed", witness: winnable },
     result: "after_claiming",
   },
 

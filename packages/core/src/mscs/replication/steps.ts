@@ -25,12 +25,14 @@ export const steps = [
   "give_up_term",
   "mark_sole",
   "mark_winner",
+  "mark_survivor",
   "mark_forced",
   "mark_shared",
   "mark_replica",
   "mark_stale",
   "start_standby",
   "start_primary",
+  "restart_primary",
   "promote_server",
   "stop_server",
   "become_primary",
@@ -52,8 +54,12 @@ const newReplica: Conditions = { standing: alone, peer: "replica", peerSession: 
 const publish: Table = [{ when: { record: ["outdated", "missing"] }, result: "publish" }];
 
 const afterRestart: Table = [
-  // The peer has seen this node leave, and may have continued alone.
-  { when: { record: "missing", session: "yes" }, isSafeguard: true, result: "end_session" },
+  // The peer has seen this node leave, and may have continued alone. With an agreed term, the witness would know that.
+  {
+    when: { record: "missing", session: "yes", term: ["none", "proposed"] },
+    isSafeguard: true,
+    result: "end_session",
+  },
   {
     when: { record: "missing", role: "primary", membership: "continuous" },
     isSafeguard: true,
@@ -62,6 +68,8 @@ const afterRestart: Table = [
 ];
 
 const endSession: Table = [
+  // Nodes that meet after a reboot compare their WAL instead, which is exact.
+  { when: { term: "stored", peer: [...holder, ...follower] }, result: "end_session" },
   { when: { peerOffer: "revoked" }, result: "end_session" },
   { when: { session: "yes", standing: ["none", ...holder, "stale", "damaged"] }, result: "end_session" },
 ];
@@ -87,7 +95,7 @@ const agreeOnTerm: Table = [
 const hasTerm: Conditions = { standing: "shared", term: "agreed" };
 /** A replica that cannot claim the term can take over only from a former primary that has none. */
 const yieldTerm: Table = [
-  { when: { ...hasTerm, peer: "replica", peerClaims: "not_now" }, result: "give_up_term" },
+  { when: { ...hasTerm, peer: "replica", peerClaims: ["soon", "not_now"] }, result: "give_up_term" },
   { when: { ...hasTerm, peer: "replica", witness: ["silent", "closed"] }, result: "give_up_term" },
 ];
 
@@ -116,6 +124,11 @@ const reasonsToContinueAlone: readonly Conditions[] = [
 ];
 
 const primary: Table = [
+  // As on a plain server, it keeps its timeline, and its commits wait for the same replica.
+  {
+    when: { aborted: "yes", standing: holder, startable: "yes", waited: "briefly" },
+    result: "restart_primary",
+  },
   { when: { server: ["stopped", "exited", "foreign", "hung", "readonly"] }, result: "failed" },
   { when: { standing: ["none", ...follower] }, result: "failed" },
   { when: { standing: "shared", peer: alone }, result: "refused" },
@@ -153,6 +166,8 @@ const primary: Table = [
     result: "hold_commits",
   },
   { when: { barrier: "none", awaited: "peer" }, onlyIf: { steering: "confirmed" }, result: "find_barrier" },
+  // Without a term, it could not continue if the replica were lost now.
+  { when: { ...newReplica, peerClaims: "soon" }, result: "eligible" },
   { when: { ...newReplica, barrier: "found" }, result: "mark_shared" },
   { when: { peerSession: "shared", peerTerm: "other", arbiter: "witness" }, result: "accept_term" },
   { when: { standing: "shared", offer: "none", barrier: "found" }, result: "offer_barrier" },
@@ -229,7 +244,12 @@ const promote: Table = [
   // The standing is on disk before the first write.
   { when: { request: ["promote", "restore"] }, result: "mark_forced" },
   { when: { standing: "none" }, result: "mark_sole" },
-  { when: { ...hasTerm, witness: "won" }, isSafeguard: true, result: "mark_winner" },
+  {
+    when: { standing: "shared", term: ["agreed", "stored"], witness: "won" },
+    isSafeguard: true,
+    result: "mark_winner",
+  },
+  { when: { standing: "replica", term: "stored" }, result: "mark_survivor" },
   { when: { standing: ["shared", "replica"] }, isSafeguard: true, result: "mark_sole" },
   { when: { server: "stopped", clean: "yes" }, result: "start_primary" },
   { when: { server: "stopped" }, result: "start_standby" },
@@ -292,6 +312,7 @@ const rejoin: Table = [
   { when: { standing: alone }, result: "mark_stale" },
   { when: { history: "broken" }, result: "mark_stale" },
   { when: { standing: "shared", history: "follows" }, result: "mark_replica" },
+  { when: { standing: "shared", history: "diverged", peerMayLack: "yes" }, result: "mark_stale" },
   // Whatever it has beyond the point of the promotion was never acknowledged.
   { when: { standing: "shared", history: "diverged", startable: "yes" }, result: "rewind" },
   { when: {}, result: "done" },
@@ -305,4 +326,11 @@ const vote: Table = [
   { when: {}, result: "done" },
 ];
 
-export const stepTables = { answer, primary, standby, promote, demote, stop, rejoin, vote };
+/** If a node that is `eligible` here becomes too sick to hand over, it leaves the pair, because its peer could then continue. */
+const guard: Table = [
+  { when: { standing: "replica", peer: "shared" }, result: "eligible" },
+  { when: { standing: "shared", peer: "replica", peerReady: "yes" }, result: "eligible" },
+  { when: {}, result: "done" },
+];
+
+export const stepTables = { answer, primary, standby, promote, demote, stop, rejoin, vote, guard };

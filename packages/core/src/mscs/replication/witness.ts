@@ -5,6 +5,8 @@ export interface TermRecord {
   term: string;
   /** The term before it, and the node that won it. */
   won: { term: string; node: string } | null;
+  /** The WAL position that a primary has last reported, in bytes. Every node that may be promoted has the WAL up to there. */
+  wal?: string;
 }
 
 export interface TermRequest {
@@ -13,15 +15,20 @@ export interface TermRequest {
   /** `-` if the node has none. */
   term: string;
   node: string;
+  /** A position to report, or `-` to only ask for it. Version 0.5 sends neither. */
+  wal?: string;
 }
 
 export type TermAnswer = "open" | "won" | "closed";
 
-/** The line is `VERB RESOURCE TERM NODE`. Further words are ignored, so that later versions can add some. */
+/** The line is `VERB RESOURCE TERM NODE [wal=POSITION]`. Other words are ignored, so that later versions can add some. */
 export function parseTermRequest(line: string): TermRequest | null {
-  const [verb, resource = "", term = "", node = ""] = line.split(" ");
+  const [verb, resource = "", term = "", node = "", extra = ""] = line.split(" ");
+  const wal = /^wal=(-|[1-9]\d{0,17})$/.exec(extra)?.[1];
   const isValid = [resource, term, node].every((word) => /^[\w.-]{1,253}$/.test(word));
-  return isValid && (verb === "read" || verb === "claim") ? { verb, resource, term, node } : null;
+  return isValid && (verb === "read" || verb === "claim")
+    ? { verb, resource, term, node, ...(wal && { wal }) }
+    : null;
 }
 
 /** A compare-and-swap: only the first claim of the current term changes the record, and repeating it has the same answer. */
@@ -37,5 +44,15 @@ export function answerTermRequest(
       answer: stored.won?.term === term && stored.won.node === node ? "won" : "closed",
     };
   if (verb === "read") return { record: stored, answer: "open" };
-  return { record: { term: newTerm, won: { term, node } }, answer: "won" };
+  return { record: { ...stored, term: newTerm, won: { term, node } }, answer: "won" };
+}
+
+const walPageBytes = 8192n;
+
+/**
+ * The latest report counts, because a forced promotion goes back on purpose. A position at the end of a page can be inside a record,
+ * which a crash would discard.
+ */
+export function withReportedWal(record: TermRecord, { wal = "-" }: TermRequest): TermRecord {
+  return wal === "-" || wal === record.wal || BigInt(wal) % walPageBytes === 0n ? record : { ...record, wal };
 }

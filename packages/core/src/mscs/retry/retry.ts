@@ -9,11 +9,13 @@
  * A resource that runs on both nodes is also retried on the timer while the other node serves, because starting a
  * second instance moves nothing.
  *
- * A resource that started and failed later is left to its restart policy.
+ * A resource that started and failed later is left to its restart policy, except for replicated PostgreSQL and its addresses.
+ * The banned node may be the only one with every commit.
  */
 
 import { getOwn } from "../../fleet/records.ts";
 import { groupViewOf } from "../commands/objects.ts";
+import { hasReplicatedDatabase, waitsForFencing } from "../fencing/needs.ts";
 import { nodesRunning, stateOn } from "../live/instances.ts";
 import { isEstablished, stateWithTrials } from "../live/trials.ts";
 import type { ClusterView, GroupView, ResourceView } from "../live/view.ts";
@@ -90,17 +92,31 @@ export function awaitsRetry(subject: RetrySubject, node: string): boolean {
   if (resource.retryAfterS === null || resource.restart.action === "none") return false;
   // A hanging start would keep Pacemaker from recovering the resources that clients already use.
   if (!isEstablished(seen)) return false;
-  if (seen.isOrderedOffline || groupView.failovers?.isHalted === true || nodesRunning(seen).includes(node))
-    return false;
+  if (seen.isOrderedOffline || groupView.failovers?.isHalted === true) return false;
   const failed = banOn(subject, node);
-  return failed !== undefined && (failed.isAtStart === true || failed.hard !== null);
+  if (failed === undefined) return false;
+  // Without fencing, a failed stop blocks the resource. A retry first checks what still runs.
+  if (nodesRunning(seen).includes(node))
+    return !waitsForFencing(subject.group) && stateOn(seen, node) === "failed";
+  return failed.isAtStart === true || failed.hard !== null || isNeverBanned(subject);
+}
+
+function isNeverBanned({ group, resource }: RetrySubject): boolean {
+  return (
+    hasReplicatedDatabase(group) &&
+    (resource.type === "replicatedPostgresql" || resource.type === "ipAddress")
+  );
 }
 
 /** Call this for each resource on every view. */
 export function stepRetry(known: RetryState, input: RetryInput): { state: RetryState; action: RetryAction } {
   const { now, node, seen, groupView } = input;
   const own = stateOn(seen, node) ?? seen.state;
-  const isBusy = groupView.isPinned === true || own === "pending" || groupView.resources.some(isUnsettled);
+  // A node that is lost during its move leaves its pin.
+  const isMoving =
+    groupView.isPinned === true &&
+    !input.view.nodes.some(({ state }) => state === "down" || state === "unclean");
+  const isBusy = isMoving || own === "pending" || groupView.resources.some(isUnsettled);
   const restingSince = isBusy ? null : (known.restingSince ?? now);
   const restedMs = now - (restingSince ?? now);
   const { missing, hasAppeared } = stepPrerequisites(known.missing, input, isBusy);
@@ -203,7 +219,7 @@ function acceptsGroup({ node, view, groupView, seen }: RetryInput): boolean {
 function movesNothing(input: RetryInput): boolean {
   const { node, seen, groupView } = input;
   if (seen.runs !== undefined) return true;
-  if (seen.owner !== null) return false;
+  if (seen.owner !== null) return seen.owner === node;
   if (groupView.owner === null || groupView.owner === node) return true;
   return banOn(input, node)?.hard === "everywhere" && banOn(input, groupView.owner) === undefined;
 }

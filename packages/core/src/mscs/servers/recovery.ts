@@ -4,7 +4,7 @@ import { outputText } from "../../fleet/index.ts";
 import { type JointVerdict, probesOf, unacceptedMs } from "../../probes/index.ts";
 import { takeoverObstacle } from "../checks/catalog.ts";
 import { groupViewOf } from "../commands/objects.ts";
-import { stateOn } from "../live/instances.ts";
+import { isOutOfConnections, stateOn } from "../live/instances.ts";
 import type { ClusterView, ResourceView, ServerObservation } from "../live/view.ts";
 import { resourceType } from "../resources/types.ts";
 import type { GroupServer } from "./processes.ts";
@@ -13,6 +13,8 @@ import type { GroupServer } from "./processes.ts";
 export const hungMs = 10_000;
 /** After a restart that did not help, the other node is more promising than a long wait. */
 const restartGraceMs = 15_000;
+/** A check that finds an outage reports it within this time. */
+const proofSlackMs = 8_000;
 
 export interface ServerFacts extends GroupServer {
   node: string;
@@ -28,6 +30,8 @@ export interface ServerFacts extends GroupServer {
   queue: { port: number; stalledMs: number; isStuck: boolean } | null;
   /** Why its queue has not been read for a while. */
   queueError: string | null;
+  /** For a replicated primary: since its check has last logged in and reported. */
+  proofAgeMs?: number;
 }
 
 function viewOf({ group, resource }: GroupServer, view: ClusterView): ResourceView | undefined {
@@ -55,7 +59,16 @@ export function observeServer(facts: ServerFacts): ServerObservation[] {
     found.push({ node, kind: "unaccepted", text: `it accepts no connections on port ${queue.port}` });
   if (queueError !== null && probesOf(resource).length === 0)
     found.push({ node, kind: "unwatched", text: queueError });
+  if (lacksProof(facts)) found.push({ node, kind: "unproven", text: "" });
   return found;
+}
+
+/** Pacemaker keeps showing a primary as online while its checks hang. A lack of connections has its own state. */
+function lacksProof(facts: ServerFacts): boolean {
+  const { proofAgeMs = 0, ageMs, resource, view } = facts;
+  const seen = viewOf(facts, view);
+  const limitMs = (resource.looksAliveS ?? 1) * 2_000 + proofSlackMs;
+  return Math.min(proofAgeMs, ageMs) > limitMs && seen !== undefined && !isOutOfConnections(seen);
 }
 
 function failureKind(facts: ServerFacts): ServerObservation["kind"] {
