@@ -5,7 +5,7 @@
  * While STOP.idle exists, it only asks whether the server is a primary. `pooled` adds a session that never gives up on a
  * commit, and so keeps its connection while the server accepts no new ones. Each NODE gets such a session too, which bypasses HOST,
  * so that it also reaches a primary that has been replaced. `overlaps` counts the commits that one of those sessions had acknowledged
- * between two commits of another.
+ * between two commits of another. If STOP.verify appears, it looks for missing rows at once, and then removes that file.
  */
 import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -40,6 +40,19 @@ function session(limits) {
   };
 }
 
+/** Rows that any primary has ever lacked, although they had been acknowledged. */
+const lacking = new Map();
+
+async function verify(connection) {
+  const expected = [...acknowledged, ...direct];
+  const { rows } = await connection.query("SELECT seq FROM ledger WHERE seq > $1", [first]);
+  const present = new Set(rows.map((row) => Number(row.seq)));
+  for (const entry of expected)
+    if (!present.has(entry.seq)) lacking.set(entry.seq, { seq: entry.seq, at: entry.at });
+  rmSync(`${stop}.verify`, { force: true });
+  return true;
+}
+
 async function request(connection) {
   if (existsSync(stop)) return;
   if (existsSync(`${stop}.idle`)) {
@@ -55,6 +68,7 @@ async function request(connection) {
   }
   answeredAt.push(Date.now());
   writeFileSync(`${stop}.running`, String(Date.now()));
+  if (existsSync(`${stop}.verify`)) await verify(connection);
 }
 
 async function repeat(own, pauseMs) {
@@ -107,21 +121,12 @@ dropAll();
 rmSync(stop);
 rmSync(`${stop}.running`, { force: true });
 
-async function present() {
-  const connection = await main.connected();
-  const { rows } = await connection.query("SELECT seq FROM ledger WHERE seq > $1", [first]);
-  return new Set(rows.map((row) => Number(row.seq)));
+let isVerified = false;
+for (let left = 200; !isVerified && left >= 0; left -= 1) {
+  isVerified = await main.connected().then(verify).catch(main.drop);
+  if (!isVerified) await delay(250);
 }
-
-let rows = null;
-for (let left = 200; rows === null; left -= 1) {
-  rows = await present().catch(main.drop);
-  rows ??= null;
-  if (left === 0) break;
-  if (rows === null) await delay(250);
-}
-const all = [...acknowledged, ...direct.map((entry) => ({ seq: entry.seq, at: entry.at }))];
-const missing = rows === null ? null : all.filter((entry) => !rows.has(entry.seq));
+const missing = isVerified ? [...lacking.values()] : null;
 const acknowledgedAt = acknowledged.map(({ at }) => at);
 console.log(JSON.stringify({ acknowledgedAt, answeredAt, unknown, missing, overlaps: countOverlaps() }));
 main.drop();

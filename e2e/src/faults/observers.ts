@@ -59,6 +59,8 @@ export interface Writer<Report = WriterReport> {
 export interface PooledWriter extends Writer<LedgerReport> {
   /** An idle writer commits nothing, and `acknowledged` waits for an answer from a primary. */
   setIdle(isIdle: boolean): Promise<unknown>;
+  /** Resolves once the primary has been searched for every acknowledged row. The report has the missing ones. */
+  verify(timeoutMs: number): Promise<unknown>;
 }
 
 const writers = {
@@ -79,6 +81,14 @@ export async function startPooledWriter(): Promise<PooledWriter> {
   return {
     ...(await launchWriter<LedgerReport>("sql", stop, "pooled", "10.77.0.11", "10.77.0.12")),
     setIdle: (isIdle) => outputOf("client", [...(isIdle ? ["touch"] : ["rm", "-f"]), `${stop}.idle`]),
+    async verify(timeoutMs) {
+      await outputOf("client", ["touch", `${stop}.verify`]);
+      return until(
+        "the rows to be read",
+        () => outputOf("client", ["test", "!", "-e", `${stop}.verify`]),
+        timeoutMs,
+      );
+    },
   };
 }
 

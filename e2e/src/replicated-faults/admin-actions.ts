@@ -9,6 +9,8 @@ export interface AdminAction {
   /** The nodes that it can be drawn for. */
   targets: readonly Role[];
   apply(node: string): Promise<unknown>;
+  /** Until it is undone, the node cannot be relied on to start its server or to admit new clients. */
+  sickens?: true;
   /** Runs when the machines are back. Rejects while the node is off. */
   undo?(node: string): Promise<unknown>;
   /** For an undo that needs a protected pair. */
@@ -81,12 +83,14 @@ const either = ["primary", "replica"] as const;
 export const adminActions: readonly AdminAction[] = [
   {
     name: "typo",
+    sickens: true,
     targets: either,
     apply: (node) => configure(node, "work_mme = 8MB"),
     undo: restoreSettings,
   },
   {
     name: "connections-taken",
+    sickens: true,
     targets: either,
     apply: (node) =>
       startJob(

@@ -9,10 +9,12 @@ import {
   startWatcher,
 } from "../faults/observers.ts";
 import type { WatchReport } from "../faults/watched-resources.ts";
-import { groupOwner, pair, pairView } from "../fleet.ts";
+import { groupOwner, pair } from "../fleet.ts";
 import { waitForRest } from "../replicated/rest.ts";
-import { bulkhead, lab, until } from "../system.ts";
+import { inNode, lab, until } from "../system.ts";
+import { candidates, wasLeftBehind } from "./exceptions.ts";
 import { type Fault, movesEnded, pairNodes, peerOf, type Role, witness } from "./faults.ts";
+import { setLoad } from "./load.ts";
 import { isProtected, type Recovery, recover } from "./recovery.ts";
 import type { Scenario } from "./scenario.ts";
 import { longestHiddenWait, recordShownAsUp } from "./shown.ts";
@@ -27,6 +29,11 @@ export interface RunResult extends Recovery {
   primary: string;
   isIdle: boolean;
   adminAction: string | null;
+  moment: string | null;
+  /** From the last fault until commits and rows were confirmed, before anything was healed. It is at least `effectMs`. */
+  resumedMs: number | null;
+  /** Why commits did not have to resume. */
+  exception: string | null;
   /** Why the pair was shown as not protected just before the first fault; null = it was protected. */
   unprotected: string[] | null;
   /** Null unless a single fault took out the primary. */
@@ -58,11 +65,12 @@ interface Injected {
 /** A reboot or a move needs a moment to begin, during which the pair still looks healthy. */
 const effectMs = 4000;
 
-/** How long the faults last if Bulkhead has warned that it may not survive them. */
-const unprotectedPatienceMs = 25_000;
+/** The promise, from the last fault. */
+const resumeLimitMs = 30_000;
 
 interface Run {
   scenario: Scenario;
+  isFenced: boolean;
   writer: PooledWriter;
   /** Returns a handler that records an error as a failed check. */
   note: (when: string) => (error: Error) => void;
@@ -73,13 +81,15 @@ const findPrimary = (): Promise<string> => until("sql to have an owner", () => g
 
 /** Rejects only if the pair is not protected at the start, or the lab or the controller fails. */
 export async function runScenario(scenario: Scenario, isFenced: boolean): Promise<RunResult> {
-  await clearFailures();
+  await removeKeptData();
+  await setLoad(!scenario.isIdle);
   const [watcher, writer] = await Promise.all([startWatcher(pairNodes), startPooledWriter()]);
   await until("the pair to be protected", isProtected, 180_000);
   const first = await findPrimary();
   const problems: string[] = [];
   const run: Run = {
     scenario,
+    isFenced,
     writer,
     note: (when) => (error) => void problems.push(`${when}: ${error.message}`),
   };
@@ -90,8 +100,12 @@ export async function runScenario(scenario: Scenario, isFenced: boolean): Promis
     run.note("the admin action")(error);
     return first;
   });
-  const { injected, unprotected, loss } = await injectFaults(run, primary);
-  await healMachines(scenario, primary, injected);
+  const struck = await injectFaults(run, primary, first);
+  const { injected, unprotected, loss, isServed, period } = struck;
+  await healMachines(scenario, primary, struck);
+  const exception = await exceptionFor(struck, at);
+  if (!isServed && exception === null)
+    problems.push(`commits did not resume within ${resumeLimitMs / 1000} s`);
   const recovery = await undoAndRecover(run, first);
   const shownAsUp = await stopRecording();
   const [written, watched] = await Promise.all([writer.end(), watcher.end()]);
@@ -107,6 +121,9 @@ export async function runScenario(scenario: Scenario, isFenced: boolean): Promis
     load: Math.round(loadavg()[0] ?? 0),
     primary,
     isIdle,
+    exception,
+    resumedMs: isServed ? period[1] - period[0] : null,
+    moment: scenario.moment?.name ?? null,
     adminAction: admin && `${admin.action.name} (${admin.target})`,
     faults: injected.map(({ fault, node }) => `${fault.name} (${node === primary ? "primary" : "replica"})`),
     outageMs: longestGap(written.answeredAt, at)?.ms ?? null,
@@ -148,40 +165,74 @@ interface Loss {
   isServed: boolean;
 }
 
-async function injectFaults(
-  { scenario: { steps, mustServe, admin }, writer, note }: Run,
-  primary: string,
-): Promise<{ injected: Injected[]; unprotected: string[] | null; loss: Loss | null }> {
+interface Struck {
+  injected: Injected[];
+  unprotected: string[] | null;
+  loss: Loss | null;
+  /** When the last fault was injected, and when the wait for commits ended. */
+  period: readonly [number, number];
+  /** The nodes that had to serve, unless they were left behind. */
+  due: string[];
+  isServed: boolean;
+}
+
+/** Injects the faults, and judges both promises while they last. */
+async function injectFaults(run: Run, primary: string, administered: string): Promise<Struck> {
+  const { steps, moment } = run.scenario;
   const protection = (await pair())?.protection;
   const unprotected = protection?.isProtected ? null : (protection?.why ?? []);
   const at = Date.now();
+  await moment?.reach(primary).catch(run.note(`reaching ${moment.name}`));
   const injected: Injected[] = [];
-  for (const { fault, target, pauseMs } of steps) {
+  for (const [index, { fault, target }] of steps.entries()) {
+    if (index > 0) await delay(steps[index - 1]?.pauseMs);
     injected.push(...(await inject(fault, nodeOf(target, primary))));
-    await delay(mustServe ? Math.max(pauseMs, effectMs) : pauseMs);
   }
-  if (!mustServe) return { injected, unprotected, loss: null };
-  const onPrimary = injected.find(({ node }) => node === primary)?.fault;
-  const isExcused =
-    admin !== null && unprotected !== null && onPrimary !== undefined && !onPrimary.sparesServer;
-  const timeoutMs = isExcused ? unprotectedPatienceMs : undefined;
-  const served = (async () => {
-    // A node that reboots may still answer for a while.
-    if (onPrimary?.needsTakeover)
-      await until(
-        "the primary to be lost",
-        async () => ((await groupOwner("sql")) === primary ? null : true),
-        timeoutMs,
-      );
-    await writer.acknowledged(timeoutMs);
-  })();
-  if (!isExcused) served.catch(note("during the fault"));
-  const isServed = await succeeds(served);
-  return {
-    injected,
-    unprotected,
-    loss: onPrimary?.needsTakeover ? { at, replica: peerOf(primary), isServed } : null,
-  };
+  const struckAt = Date.now();
+  const due = dueNodes(run, injected, unprotected === null ? null : administered);
+  const [only] = injected;
+  const isLoss =
+    steps.length === 1 && moment === null && only?.node === primary && only.fault.needsTakeover === true;
+  await delay(effectMs);
+  const isServed =
+    due.length > 0 && (await succeeds(awaitCommits(run, struckAt + resumeLimitMs, isLoss ? primary : null)));
+  const loss = isLoss && due.length > 0 ? { at, replica: peerOf(primary), isServed } : null;
+  return { injected, unprotected, loss, period: [struckAt, Date.now()], due, isServed };
+}
+
+/** An admin's mistake counts only if Bulkhead has warned of it. `warned` is then the primary at the time of that action. */
+function dueNodes(
+  { scenario: { admin, moment }, isFenced }: Run,
+  injected: readonly Injected[],
+  warned: string | null,
+): string[] {
+  // Without a term, a former primary needs its replica, and a second fault can keep a node from being fenced.
+  if (isFenced && (moment !== null || injected.length > 1)) return [];
+  const mistake = admin?.action.sickens && warned !== null ? [{ sick: [nodeOf(admin.target, warned)] }] : [];
+  return candidates([...mistake, ...injected.flatMap(({ fault, node }) => fault.harms?.(node) ?? [])]);
+}
+
+async function awaitCommits({ writer }: Run, deadline: number, lost: string | null): Promise<void> {
+  const left = (): number => Math.max(1, deadline - Date.now());
+  // A node that reboots may still answer for a while.
+  if (lost !== null)
+    await until(
+      "the primary to be lost",
+      async () => ((await groupOwner("sql")) === lost ? null : true),
+      left(),
+    );
+  await writer.setIdle(false);
+  // The first answer may be to a read that was already under way.
+  await writer.acknowledged(left());
+  await writer.verify(left());
+}
+
+/** Why commits did not have to resume. Null if they did, or should have. */
+async function exceptionFor({ due, isServed, period }: Struck, since: number): Promise<string | null> {
+  if (isServed) return null;
+  if (due.length === 0) return "no healthy node reaches the witness or its peer";
+  const isBehind = due.length === 1 && (await wasLeftBehind(due[0] ?? "", [since, period[1]]));
+  return isBehind ? "the other node was running alone" : null;
 }
 
 /** Fencing restarts the former primary, so being served again doesn't prove a takeover. */
@@ -193,16 +244,14 @@ function takeoverAfter({ at, replica, isServed }: Loss, { seen }: WatchReport): 
 async function healMachines(
   scenario: Scenario,
   primary: string,
-  injected: readonly Injected[],
+  { injected, isServed }: Struck,
 ): Promise<void> {
   if (injected.length === 0) return;
-  const { mustServe, steps, returnsFirst, returnGapMs } = scenario;
-  const hasTakenEffect = delay(mustServe ? 0 : Math.max(0, effectMs - (steps.at(-1)?.pauseMs ?? 0)));
+  const { returnsFirst, returnGapMs } = scenario;
   const first = nodeOf(returnsFirst, primary);
   await heal(first, injected);
-  if (!mustServe) await delay(returnGapMs);
+  if (!isServed) await delay(returnGapMs);
   for (const node of [witness, peerOf(first)]) await heal(node, injected);
-  await hasTakenEffect;
 }
 
 /** `primary` is the one at the start of the run. */
@@ -221,6 +270,7 @@ async function undoAndRecover(
     const { help, stuck } = await recover();
     recovery = { help: recovery.help ?? help, stuck };
   }
+  if (recovery.help !== null) note("an admin was needed")(new Error(recovery.help));
   if (recovery.stuck === null) await commit(writer).catch(note("after the fault"));
   else note("not protected again")(new Error(recovery.stuck.join(" ")));
   return recovery;
@@ -258,16 +308,17 @@ const succeeds = (action: Promise<unknown> | undefined): Promise<boolean> =>
   );
 
 async function heal(node: string, injected: readonly Injected[]): Promise<void> {
+  for (const one of injected)
+    if (one.node === node && one.fault.isLast) await succeeds(one.fault.clear?.(node));
   // Fencing may power the node off at any moment.
   await until(`${node} to be healed`, () => lab({ verb: "heal", node }));
   // If this fails, a reboot or restart has already cleared the fault.
   for (const one of injected) if (one.node === node) await succeeds(one.fault.clear?.(node));
 }
 
-/** Otherwise the restart thresholds would be reached by faults of unrelated runs. */
-async function clearFailures(): Promise<void> {
-  const resources = (await pairView())?.groups.flatMap((group) => group.resources) ?? [];
-  if (resources.some(({ failCount }) => failCount > 0)) await bulkhead("mscs", "clear", "data");
+/** The copies of many runs would fill the lab's disks. */
+async function removeKeptData(): Promise<void> {
+  for (const node of pairNodes) await inNode(node, ["sh", "-c", "rm -rf /var/lib/postgresql/*/main.old-*"]);
 }
 
 function safetyProblems(
