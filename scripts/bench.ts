@@ -75,7 +75,7 @@ const usageTruth = `Usage: npm run bench:truth -- [options]
 Requires root and the packages for the lab's back tier. Exits with 1 if a goal is missed.
 `;
 
-const againstPatroni = ["replicated", "replicated-rest", "host-loss"];
+const againstPatroni = ["replicated", "replicated-rest", "host-loss", "busy-host-loss"];
 
 const program = "agents/wlbs/src/testing/bench/main.ts";
 

@@ -7,7 +7,7 @@ import { deploy, steadyTraffic, webHosts, withoutFencing, withTiming } from "../
 import { inNode, lab } from "../system.ts";
 import { type MscsBenchmark, measureAlternating, ratio, rowOf } from "./measure.ts";
 import { type Disruption, ourReplicated, powerLoss } from "./pairs.ts";
-import { setUpPatroni, tightestPatroni } from "./patroni.ts";
+import { rebuildsRow, setUpPatroni, tightestPatroni } from "./patroni.ts";
 
 const figure = "host-loss";
 
@@ -49,6 +49,6 @@ export const hostLoss: MscsBenchmark = {
         rows.push(rowOf(label, [ours, theirs], ratio({ goal, limit: 0.7 })));
       }
     }
-    return rows;
+    return [...rows, rebuildsRow(figure)];
   },
 };

@@ -13,11 +13,12 @@ import { hasBroker } from "../fleet.ts";
 import { inNode } from "../system.ts";
 import { baselineNodes, setUpBaseline } from "./baseline-pair.ts";
 import { sharedDiskBenchmarks } from "./benchmarks.ts";
+import { busyHostLoss } from "./busy-host-loss.ts";
 import { hostLoss } from "./host-loss.ts";
 import type { MscsBenchmark } from "./measure.ts";
 import { replicated, replicatedRest } from "./replicated.ts";
 
-const benchmarks = [...sharedDiskBenchmarks, replicated, replicatedRest, hostLoss];
+const benchmarks = [...sharedDiskBenchmarks, replicated, replicatedRest, hostLoss, busyHostLoss];
 
 const { values } = parseArgs({
   options: {

@@ -2,6 +2,7 @@
  * The baseline for replicated PostgreSQL: Debian's Patroni in synchronous mode on db-3 and db-4, with etcd on both and on the witness.
  * Clients try both nodes at once, so no proxy or floating address adds to Patroni's times.
  */
+import type { Row } from "@bulkhead/testkit/results/rows";
 import { healAll } from "../fleet.ts";
 import { inNode, outputOf, until } from "../system.ts";
 import { baselineNodes, nodeAddress } from "./baseline-pair.ts";
@@ -80,7 +81,7 @@ export async function setUpPatroni(): Promise<void> {
     await outputOf(node, ["tee", "/etc/patroni/config.yml"], settings);
     await outputOf(node, ["systemctl", "enable", "--now", "patroni"]);
   }
-  const primary = await until("Patroni to have a synchronous replica", protectedLeader, 180_000);
+  const primary = await awaitSynchronous();
   await outputOf(primary, ["psql", "-U", "postgres", "-v", "ON_ERROR_STOP=1"], shopSchema);
 }
 
@@ -104,13 +105,48 @@ async function protectedLeader(): Promise<PatroniNode | null> {
   return /"sync_state": "sync"/.test((await request(primary, "/primary")) ?? "") ? primary : null;
 }
 
+/** How long Patroni gets to have a synchronous replica again. */
+const patroniPatienceMs = 180_000;
+let rebuilds = 0;
+
+/** How often Patroni has not recovered in that time, since the last such row. */
+export function rebuildsRow(figure: string): Row {
+  const ours = [rebuilds];
+  rebuilds = 0;
+  const label = {
+    figure,
+    what: "rounds in which Patroni did not recover",
+    unit: "",
+    note: "its replica was then copied again",
+  };
+  return { ...label, statistic: "max", ours, against: null, judged: null, goal: null, bound: null };
+}
+
+/** Prints why the replica is stuck, and has it copied again, so that the benchmark can continue. */
+async function rebuildReplica(): Promise<void> {
+  const primary = await until("Patroni to have a leader", leader);
+  const replica = baselineNodes.find((node) => node !== primary) ?? "";
+  const log = await outputOf(replica, ["journalctl", "-qo", "cat", "-u", "patroni", "-n", "20"]);
+  console.error(`Patroni has not recovered, so ${replica} is copied again. Its log ends with:\n${log}`);
+  rebuilds += 1;
+  await outputOf(replica, [
+    "sh",
+    "-ec",
+    `systemctl stop patroni; find ${dataDirectory} -mindepth 1 -delete; systemctl start patroni`,
+  ]);
+  await awaitSynchronous();
+}
+
+const awaitSynchronous = (): Promise<PatroniNode> =>
+  until("Patroni to have a synchronous replica", protectedLeader, patroniPatienceMs);
+
 export const tightestPatroni: BenchPair = {
   name: "Patroni, ttl 20",
   service: { kind: "write", address: Object.values(nodeAddress).join(",") },
   nodes: baselineNodes,
   async restore() {
     await healAll();
-    await until("Patroni to have a synchronous replica", protectedLeader, 180_000);
+    await awaitSynchronous().catch(rebuildReplica);
   },
   owner: leader,
   coordinator: () => Promise.resolve(null),
