@@ -3,16 +3,16 @@
 
 # It uses the facts of the last decision.
 update_vote() {
-  local before='done'
-  [ ! -e "$state/vote" ] || before=eligible
+  local last_vote='done'
+  [ ! -e "$state/vote" ] || last_vote=eligible
   decide vote
-  case "$before:$decision" in
+  case "$last_vote:$decision" in
     eligible:done) forget vote ;;
     done:eligible) remember_flag vote ;;
   esac
   # corosync-qdevice normally looks only when the membership changes, which is before a replica takes over.
   case "$fact_peer" in
-    absent | unknown) [ "$decision" = "$before" ] || { remember_flag vote-repeated; in_background set_vote_mode on; } ;;
+    absent | unknown) [ "$decision" = "$last_vote" ] || { remember_flag vote-repeated; in_background set_vote_mode on; } ;;
     *) [ ! -e "$state/vote-repeated" ] || { set_vote_mode sync && forget vote-repeated; } ;;
   esac
 }
