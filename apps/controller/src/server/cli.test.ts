@@ -197,6 +197,27 @@ describe("a cluster that converges", () => {
     expect((await bulkhead(["plan", "-f", "-", "--override", "R1"], fewer)).code).toBe(2);
     story.reportHealthy();
   });
+
+  it("is changed if waiting would not help, because the change may repair the host", async () => {
+    const lost = {
+      kind: "no-dedicated-ip",
+      severity: "error",
+      text: "No address.",
+      cure: "Add it.",
+      evidence: [],
+      since: 1,
+    } as const;
+    story.agent("web-2").status = wlbsStatus({
+      hostId: 2,
+      state: "converging",
+      findings: [{ ...lost, evidence: [] }],
+    });
+    await eventually(async () => expect((await story.snapshot()).wlbs[0]?.findings).toHaveLength(1));
+    expect(
+      await bulkhead(["plan", "-f", "-"], fleetYaml().replace("heartbeat: fast", "heartbeat: virtual")),
+    ).toMatchObject({ code: 0 });
+    story.reportHealthy();
+  });
 });
 
 describe("audit export", () => {

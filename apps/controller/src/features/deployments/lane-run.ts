@@ -289,6 +289,7 @@ export class LaneRun {
     const lane = { title: step.name, cluster, nodes };
     return wavesOf(plan, lane, {
       isOnline: (node) => hub.isOnline(node),
+      isHealthy: (node) => this.#problems([node], "wlbs").length === 0,
       runsPacemaker: isRunning,
       formed,
       behind,
@@ -305,9 +306,8 @@ export class LaneRun {
     await this.#waitFor(() => (roster.isRegrouping ? offline() : []), "connect", reconnectWithinMs);
     const connectHalt = wave.needsAllOnline ? await this.#connectHalt(wave, offline) : null;
     if (connectHalt || this.#watch.harm) return connectHalt;
-    // After a change of host IDs or of the cluster's name, a host that was serving can only converge when the others have followed.
-    const mayBeConverging =
-      isAhead && wave.service === "wlbs" && this.#problems(wave.nodes, wave.service).length === 0;
+    // After a change of host IDs or of the cluster's name, or one that repairs a host, it can only converge when the others have followed.
+    const mayBeConverging = isAhead && wave.service === "wlbs";
     const rows = wave.nodes.flatMap((node) => this.#rows.get(node) ?? []);
     const wasSent = await Promise.all(rows.map((row) => delivery.send(deployment, row)));
     const sent = rows.filter((_, index) => wasSent[index]);

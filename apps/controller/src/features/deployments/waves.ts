@@ -32,6 +32,8 @@ export const releasesTitle = "Released nodes";
 export interface NodeStates {
   /** Picks the canary among hosts that can answer. */
   isOnline(node: string): boolean;
+  /** A host that is out of its cluster may need this change on all hosts, and could not show any harm. */
+  isHealthy?(node: string): boolean;
   /** The node reports a responsive Pacemaker. The plan alone is no evidence, because it may never have reached the node. */
   runsPacemaker(node: string): boolean;
   /** Nodes that have accepted a policy of their pair before. */
@@ -141,9 +143,10 @@ function pairWaves(
   return [wave("mscs", names, !names.every((node) => formed.has(node)))];
 }
 
-function hostWaves(nodes: readonly string[], { isOnline, behind, begun, skipsCanary }: NodeStates): Wave[] {
+function hostWaves(nodes: readonly string[], states: NodeStates): Wave[] {
+  const { isOnline, isHealthy = () => true, behind, begun, skipsCanary } = states;
   if (skipsCanary) return [wave("wlbs", [...nodes])];
-  const online = nodes.filter(isOnline);
+  const online = nodes.filter(isOnline).toSorted((a, b) => Number(isHealthy(b)) - Number(isHealthy(a)));
   const canary =
     nodes.find((node) => begun.has(node)) ??
     online.find((node) => !behind.has(node)) ??

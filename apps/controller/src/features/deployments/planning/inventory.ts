@@ -40,7 +40,7 @@ function floatingAddresses(live: LiveFleet, entry: LiveNode | null, now: number)
   return floating === undefined ? {} : { floating };
 }
 
-/** Clusters in which a host currently reports that it is converging (R32). */
+/** Clusters in which a host is converging (R32). Waiting would not help one that reports an error, and the plan may repair it. */
 function convergingClusters(
   fleetCache: Pick<FleetCache, "policyOf">,
   live: LiveFleet,
@@ -49,7 +49,9 @@ function convergingClusters(
   const clusters = live.all().flatMap((node) => {
     if (!live.isFresh(node, now)) return [];
     const status = memberStatus(fleetCache.policyOf(node.name), node.status);
-    return status.service === "wlbs" && status.wlbs.state === "converging" ? [status.wlbs.cluster] : [];
+    if (status.service !== "wlbs" || status.wlbs.state !== "converging") return [];
+    const { cluster, findings, lastError } = status.wlbs;
+    return lastError !== null || findings.some(({ severity }) => severity === "error") ? [] : [cluster];
   });
   return [...new Set(clusters)].sort();
 }
