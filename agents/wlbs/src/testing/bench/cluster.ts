@@ -19,6 +19,7 @@ import { addNamespace, type Namespace, type Program, start } from "./network.ts"
 export const heartbeats = {
   fast: { periodMs: 100, tolerance: 3 },
   default: { periodMs: 125, tolerance: 4 },
+  virtual: { periodMs: 250, tolerance: 8 },
   nlb: { periodMs: 1000, tolerance: 5 },
 } as const;
 

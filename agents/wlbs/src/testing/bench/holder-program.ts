@@ -1,9 +1,11 @@
 /**
  * Benchmark helper: a client that holds many TCP connections to a virtual IP. `open` opens them, and `check` counts
- * those that still work and still reach their original host. `forget` closes those to one host.
+ * those that still work and still reach their original host. `forget` closes those to one host. `retry` sends a
+ * request on each connection to one host, and repeats it once on a new connection.
  */
 import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
+import { setTimeout as delay } from "node:timers/promises";
 
 const [vip = "", addressText = ""] = process.argv.slice(2);
 const addresses = addressText.split(",");
@@ -14,7 +16,7 @@ const timeoutMs = 20_000;
 const atOnce = 100;
 
 interface HolderRequest {
-  verb: "open" | "check" | "forget";
+  verb: "open" | "check" | "forget" | "retry";
   count?: number;
   host?: string;
 }
@@ -42,10 +44,13 @@ function who(socket: Socket): Promise<string | null> {
   });
 }
 
-async function openOne(number: number): Promise<void> {
+function dial(number: number): Socket {
   const localAddress = addresses[number % addresses.length] ?? "";
-  const socket = connect({ host: vip, port, localAddress, noDelay: true });
-  socket.on("error", () => undefined);
+  return connect({ host: vip, port, localAddress, noDelay: true }).on("error", () => undefined);
+}
+
+async function openOne(number: number): Promise<void> {
+  const socket = dial(number);
   held.push({ socket, host: await who(socket) });
 }
 
@@ -73,8 +78,26 @@ function forget(name: string): unknown {
   return { open: held.length };
 }
 
+/** The requests begin over half a second, because TCP repeats each at fixed times. Returns when each had its response, or null. */
+async function retry(name: string): Promise<unknown> {
+  const lost = held.filter(({ host }) => host === name);
+  const respondedAt = await Promise.all(
+    lost.map(async ({ socket }, index) => {
+      await delay((500 * index) / lost.length);
+      const again = (await who(socket)) === null && socket.destroyed ? dial(index) : null;
+      const host = again && (await who(again));
+      const at = Number(process.hrtime.bigint()) / 1e6;
+      again?.resetAndDestroy();
+      return host ? at : null;
+    }),
+  );
+  forget(name);
+  return { respondedAt, open: held.length };
+}
+
 async function answer({ verb, count = 0, host = "" }: HolderRequest): Promise<unknown> {
   if (verb === "forget") return forget(host);
+  if (verb === "retry") return retry(host);
   return verb === "open" ? open(count) : check();
 }
 

@@ -45,7 +45,7 @@ async function watchBaseline(prober: Prober, indexes: readonly number[]): Promis
   await pause(100 + Math.random() * 400);
 }
 
-function strike(namespace: BenchHost["namespace"], kill: () => void): number {
+export function strike(namespace: BenchHost["namespace"], kill: () => void): number {
   const at = monotonicNowMs();
   cable(namespace, "down");
   kill();

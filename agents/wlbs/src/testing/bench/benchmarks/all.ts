@@ -7,6 +7,7 @@ import { filter } from "./filter.ts";
 import { haproxy } from "./haproxy.ts";
 import { idleHost } from "./idle-host.ts";
 import { keptConnections } from "./kept-connections.ts";
+import { lostConnections } from "./lost-connections.ts";
 import { stability } from "./stability.ts";
 import { frontLoss, nlb, takeover } from "./takeover.ts";
 import { vipPath } from "./vip-path.ts";
@@ -22,6 +23,7 @@ export const benchmarks: readonly Benchmark[] = [
   idleHost,
   takeover,
   frontLoss,
+  lostConnections,
   nlb,
   stability,
 ];

@@ -1,4 +1,4 @@
-/** Counts how many of 5,000 open connections survive when a host drains and rejoins. */
+/** Counts how many of 5,000 open connections survive when a host drains, rejoins and stalls. */
 
 import { fileURLToPath } from "node:url";
 import type { Row } from "@bulkhead/testkit/results/rows";
@@ -14,7 +14,7 @@ import {
   stopCluster,
   tableOf,
 } from "../cluster.ts";
-import { addNamespace, buildSwitch, type Program, removeNamespace, startReady } from "../network.ts";
+import { addNamespace, buildSwitch, type Program, pause, removeNamespace, startReady } from "../network.ts";
 
 const file = (name: string): string => fileURLToPath(new URL(`../${name}`, import.meta.url));
 const connectionCount = 5_000;
@@ -30,16 +30,14 @@ function isDrained(cluster: Cluster, hostId: number): boolean {
   return nobody && drained !== undefined && statusOf(drained)?.ownedCount === 0;
 }
 
+type Shares = Record<"drain" | "join" | "stall", number[]>;
+
 async function kept(client: Program): Promise<number> {
   return Number((await client.ask({ verb: "check" }))["kept"]);
 }
 
-async function rounds(
-  context: Context,
-  cluster: Cluster,
-  client: Program,
-): Promise<{ drain: number[]; join: number[] }> {
-  const seen = { drain: [] as number[], join: [] as number[] };
+async function rounds(context: Context, cluster: Cluster, client: Program): Promise<Shares> {
+  const seen: Shares = { drain: [], join: [], stall: [] };
   const count = context.isQuick ? 1 : 5;
   for (let round = 1; round <= count; round += 1) {
     const host = cluster.hosts[round % cluster.hosts.length];
@@ -50,6 +48,12 @@ async function rounds(
     await host.agent.ask({ verb: "wlbs.start" });
     await until(`${host.name} has its share again`, () => isConverged(cluster.hosts));
     seen.join.push((await kept(client)) / (connectionCount / 100));
+    const checked = kept(client);
+    host.agent.kill("SIGSTOP");
+    await pause(150);
+    host.agent.kill("SIGCONT");
+    seen.stall.push((await checked) / (connectionCount / 100));
+    await converge(cluster);
     context.progress(
       `round ${round} of ${count}: ${seen.drain.at(-1)} % kept on drain, ${seen.join.at(-1)} % on join`,
     );
@@ -79,15 +83,15 @@ export const keptConnections: Benchmark = {
     const { open } = await client.ask({ verb: "open", count: connectionCount });
     if (open !== connectionCount)
       throw new Error(`Only ${String(open)} of ${connectionCount} connections could be opened.`);
-    const { drain, join } = await rounds(context, cluster, client);
+    const shares = await rounds(context, cluster, client);
     for (const program of [...programs, client]) program.kill("SIGKILL");
     stopCluster(cluster);
     [...cluster.hosts.map((host) => host.namespace), namespace].forEach(removeNamespace);
-    return rowsOf(drain, join);
+    return rowsOf(shares);
   },
 };
 
-function rowsOf(drain: number[], join: number[]): Row[] {
+function rowsOf({ drain, join, stall }: Shares): Row[] {
   const row = {
     figure: "kept",
     unit: `% of ${connectionCount}`,
@@ -101,5 +105,6 @@ function rowsOf(drain: number[], join: number[]): Row[] {
   return [
     { ...row, what: "connections kept when a host drains", ours: drain },
     { ...row, what: "connections kept when it rejoins", ours: join },
+    { ...row, what: "connections kept when its agent stalls for 150 ms", ours: stall },
   ];
 }
