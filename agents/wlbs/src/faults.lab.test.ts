@@ -226,11 +226,8 @@ describe.skipIf(!canRunScenarios)("faults on the network segment", () => {
     expect(Object.keys(takers)).toEqual(allHosts);
   });
 
-  test("a wrong clock is reported with its offset on both sides, and the host joins once it is corrected", () => {
-    const [mine, theirs] = results["wrong clock"].findings;
-    expect(mine?.evidence.join()).toContain("its clock is 3600.0 s ahead");
-    expect(theirs?.evidence.join()).toContain("its clock is 3600.0 s behind");
-    expect(mine?.cure).toContain("NTP");
+  test("hosts that start with three different clocks form one cluster", () => {
+    expect(results["wrong clock"].isSaid).toBe(false);
     expect(Object.keys(results.after.takers)).toEqual(allHosts);
   });
 

@@ -201,6 +201,7 @@ export class WlbsHost {
     // A hook may start or stop a server.
     await this.#hooks.idle();
     await this.#probes.recheck();
+    await this.#driver.dispatch({ kind: "repaired" });
     await this.#driver.report();
     this.#listeners.expire();
     await this.#samples.wait();

@@ -3,6 +3,7 @@ import { secretReference } from "@bulkhead/core/secrets";
 import { BUCKET_COUNT } from "@bulkhead/core/wlbs";
 import { describe, expect, test } from "vitest";
 import {
+  addressOf,
   connectionTo,
   newKey,
   nodePolicy,
@@ -160,19 +161,34 @@ describe("invalid heartbeats only increment a counter", () => {
     expect(first.status().rejectedBeats["other-cluster"]).toBeGreaterThan(10);
   });
 
-  test("from a host that starts with a wrong clock, whose skew is reported", async () => {
+  test.each([{}, { heartbeatTransport: "unicast" }] as const)(
+    "but a host that starts with a wrong clock joins, with %j",
+    async (change) => {
+      using cluster = new TestCluster();
+      const first = await cluster.started("web-1", secrets, policyOf(change));
+      const second = cluster.host("web-2");
+      second.skew.ms = 45_000;
+      await second.module.apply(policyOf(change), secrets);
+      await cluster.pass(4_000);
+      expect(first.status().members.filter(({ isMember }) => isMember)).toHaveLength(2);
+      for (const host of [first, second])
+        expect(host.status()).toMatchObject({ rejectedBeats: {}, findings: [] });
+      expect(first.kernel.current?.resets).toEqual({ sparedKeys: [], unruled: true });
+    },
+  );
+
+  test("from an agent of 0.5 with a wrong clock, whose skew is reported", async () => {
     using cluster = new TestCluster();
     const first = await cluster.started("web-1");
     const second = cluster.host("web-2");
     second.skew.ms = 45_000;
+    // Such an agent responds to no challenge.
+    cluster.segment.loses = (from) => from === addressOf("web-1");
     await second.module.apply(nodePolicy, secrets);
     await cluster.pass(4_000);
     expect(first.status().rejectedBeats["stale"]).toBeGreaterThan(5);
     expect(first.status().findings.map(({ kind }) => kind)).toContain("clock-skew");
     expect(JSON.stringify(first.status().findings)).toContain("45.0 s ahead");
-    second.skew.ms = 0;
-    await cluster.pass(4_000);
-    expect(first.status().members.filter(({ isMember }) => isMember)).toHaveLength(2);
   });
 
   test("a clock that jumps by an hour changes nothing in a running cluster", async () => {

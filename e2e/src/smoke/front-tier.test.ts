@@ -181,8 +181,15 @@ describe.skipIf(!tiers.includes("front"))("front tier", () => {
     },
   );
 
-  it("takes over all buckets of a killed host, and breaks no connection when it rejoins", async () => {
+  it("takes over all buckets of a killed host, resets its connections, and breaks none when it rejoins", async () => {
+    const keeping = inClient<{ host: string; next: string }[]>("kept.mjs", "40", "/tmp/go-kept", "/tmp/kept");
+    await until("40 connections to open", async () =>
+      (await inNode("client", ["test", "-e", "/tmp/kept"])).code === 0 ? true : null,
+    );
     await loseHost("kill");
+    await inNode("client", ["touch", "/tmp/go-kept"]);
+    const outcomes = new Set((await keeping).map(({ host, next }) => `${host} ${next}`));
+    expect([...outcomes].sort()).toEqual(["web-1 web-1", "web-2 ECONNRESET", "web-3 web-3"]);
 
     const holding = inClient<Held[]>("hold.mjs", "60", "/tmp/stop-hold", "/tmp/held");
     await until("60 connections to open", async () =>

@@ -10,7 +10,12 @@ test("reports the missing feature along with nft's error", async () => {
     stdout: "",
     stderr: "Error: No such file or directory\n",
   }));
-  expect(features).toEqual({ hasEgress: true, hasFirewallBypass: false, hasFastPath: true });
+  expect(features).toEqual({
+    hasEgress: true,
+    hasFirewallBypass: false,
+    hasFastPath: true,
+    answersRollCall: true,
+  });
   expect(onUnsupported.mock.calls).toEqual([
     [expect.stringContaining("unicast heartbeats"), "Error: No such file or directory"],
   ]);

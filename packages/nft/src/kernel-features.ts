@@ -3,11 +3,14 @@ import { checkMinimumVersion, extractVersion, tooOldFix } from "@bulkhead/core/f
 import type { DataPlane } from "@bulkhead/core/wlbs";
 import type { HostFacts } from "./ruleset/facts.ts";
 import { fastPathProbe } from "./ruleset/fast-path.ts";
-import { firewallBypassTexts } from "./ruleset/heartbeats.ts";
+import { firewallBypassTexts, rollCallText } from "./ruleset/heartbeats.ts";
 import { tableName } from "./ruleset/table.ts";
 import { firstErrorLine, runTool } from "./tool.ts";
 
-export type KernelFeatures = Pick<HostFacts, "hasEgress" | "hasFirewallBypass" | "hasFastPath">;
+export type KernelFeatures = Pick<
+  HostFacts,
+  "hasEgress" | "hasFirewallBypass" | "hasFastPath" | "answersRollCall"
+>;
 
 /** Reports a feature that the host must run without, along with nft's error. */
 export type OnUnsupported = (message: string, problem: string) => void;
@@ -27,7 +30,7 @@ export async function probeFeatures(
       onUnsupported?.(`nft rejected an optional rule, so ${otherwise}`, firstErrorLine(result));
     return result.status === 0;
   };
-  const [hasEgress, hasFirewallBypass, hasFastPath] = await Promise.all([
+  const [hasEgress, hasFirewallBypass, hasFastPath, answersRollCall] = await Promise.all([
     isAccepted("this host neither tests the cluster MAC nor announces IPv6 addresses", [
       `type filter hook egress device "${plane.interface}" priority 0`,
     ]),
@@ -40,6 +43,9 @@ export async function probeFeatures(
       [fastPathProbe.rule],
       `${fastPathProbe.set};`,
     ),
+    isAccepted("the cluster cannot reset the connections of a lost host", [
+      rollCallText(plane, "02:00:00:00:00:01"),
+    ]),
   ]);
-  return { hasEgress, hasFirewallBypass, hasFastPath };
+  return { hasEgress, hasFirewallBypass, hasFastPath, answersRollCall };
 }

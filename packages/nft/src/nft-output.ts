@@ -88,6 +88,8 @@ export function clientCountsOf(
         accepts: of("accepts"),
         refusals: of("refusals"),
         closes: of("closes"),
+        accepts6: of("accepts6"),
+        closes6: of("closes6"),
       };
       return [
         rule.name,

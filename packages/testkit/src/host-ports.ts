@@ -13,6 +13,7 @@ export interface HostPorts {
   send(message: WlbsMessage): void;
   /** Sends an unsigned signal alongside a heartbeat. */
   say(word: HeartbeatSignal): void;
+  rollCall(address: string): void;
   /** Called when the kernel state changes, with the connections that this dropped and whether it may own more. */
   onKernel(cut: Flow[], grew: boolean): void;
   /** Called when the agent process starts. */

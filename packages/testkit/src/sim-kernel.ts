@@ -5,8 +5,10 @@
 import {
   type Affinity,
   bucketOf,
+  connectionKey,
   type DataPlane,
   hasPort,
+  LISTED_MAX,
   type PlaneRule,
   type RuleConnections,
 } from "@bulkhead/core/wlbs";
@@ -121,6 +123,26 @@ export class SimKernel {
     return this.markOf(rule, flow) !== FOREIGN || this.isSeen(rule, flow, now) || this.hasSession(rule, flow);
   }
 
+  #keyOf(flow: Flow): number {
+    return connectionKey(
+      this.ruleOf(flow),
+      { address: dotted(flow.client), port: flow.clientPort },
+      this.plane?.hashSeed ?? 0,
+    );
+  }
+
+  /** Whether this kernel would answer a later packet of this connection with a reset. */
+  resets(flow: Flow, now: number): boolean {
+    const { plane } = this;
+    if (!plane?.resets || this.flows.has(flow.id) || !this.takesNew(flow, now)) return false;
+    if (plane.resets.sparedKeys.includes(this.#keyOf(flow))) return false;
+    const rule = this.ruleOf(flow);
+    if (!rule) return plane.resets.unruled;
+    return !plane.tables[rule.table ?? -1]?.spared?.includes(
+      bucketOfFlow(rule.affinity, flow, plane.hashSeed),
+    );
+  }
+
   /** Records an accepted SYN or datagram. */
   open(flow: Flow, now: number): void {
     if (!flow.isUdp) this.flows.set(flow.id, flow);
@@ -146,7 +168,7 @@ export class SimKernel {
   }
 
   /** The connection count as reported to the state machine: per rule, with the buckets in use. */
-  count(): { open: number; rules: RuleConnections[] } {
+  count(): { open: number; rules: RuleConnections[]; kept?: number[] } {
     const rules = (this.plane?.rules ?? []).map((rule) => {
       const flows = [...this.flows.values()].filter((flow) => this.ruleOf(flow) === rule);
       const seed = this.plane?.hashSeed ?? 0;
@@ -160,7 +182,15 @@ export class SimKernel {
         }));
       return { name: rule.name, open: flows.length, buckets: buckets.sort((a, b) => a - b), moved };
     });
-    return { open: this.flows.size, rules };
+    const kept = [...this.flows.values()].filter((flow) => {
+      const rule = this.ruleOf(flow);
+      return rule ? this.markOf(rule, flow) !== OWNED : this.plane?.unruled !== "owned";
+    });
+    return {
+      open: this.flows.size,
+      rules,
+      ...(kept.length <= LISTED_MAX && { kept: kept.map((flow) => this.#keyOf(flow)) }),
+    };
   }
 
   /** The clients still within the timeout, for every rule with extended affinity. */

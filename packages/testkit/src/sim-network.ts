@@ -41,6 +41,7 @@ interface Link {
   /** When the last gaps in arrivals of at least `shortMs` and `longMs` ended. */
   shortUntil: number;
   longUntil: number;
+  missedAt: number;
 }
 
 /** How long a gap in arrivals must be to count as a silent link. */
@@ -80,6 +81,7 @@ export class SimNetwork {
         missingSince: null,
         shortUntil: never,
         longUntil: never,
+        missedAt: never,
       };
       this.#links.set(key, link);
     }
@@ -125,6 +127,20 @@ export class SimNetwork {
         arrive();
       });
     }
+  }
+
+  /** A request and its answer, which the checkers don't count as messages. */
+  roundTrip(from: string, to: string, answer: () => void): void {
+    const { loss, delayMsMin, delayMsMax } = this.conditions;
+    const isLost = this.isCut(from, to) || this.isCut(to, from) || this.#random.chance(1 - (1 - loss) ** 2);
+    const delayMs = 2 * (delayMsMin + this.#random.next() * (delayMsMax - delayMsMin));
+    if (isLost || delayMs >= this.deafness.shortMs / 4) this.#link(from, to).missedAt = this.#clock.now();
+    if (!isLost) this.#clock.after(delayMs, answer);
+  }
+
+  /** When a round trip was last lost or late. */
+  missedAt(from: string, to: string): number {
+    return this.#link(from, to).missedAt;
   }
 
   /** A message that arrives after a newer one gives the receiver no new information. */

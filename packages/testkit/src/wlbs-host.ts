@@ -50,6 +50,8 @@ export class SimHost {
   log: string[] = [];
   answers: { id: string; code: string; message: string }[] = [];
   installs = 0;
+  /** Like version 0.5, it neither answers a roll call nor knows any holdings. */
+  isReleased = false;
   #bootCount = 0;
   /** Rules with a running probe. */
   #probed: string[] = [];
@@ -224,7 +226,7 @@ export class SimHost {
   }
 
   receive(message: WlbsMessage): void {
-    if (this.alive) this.#batcher.take(message);
+    if (this.alive && !(this.isReleased && message.kind === "holdings")) this.#batcher.take(message);
   }
 
   /** Feeds one event to the state machine, stamped with this host's current time. */
@@ -300,6 +302,7 @@ export class SimHost {
     const { clock, random } = this.#ports;
     if (effect.kind === "send") this.#ports.send(effect.message);
     else if (effect.kind === "say") this.#ports.say(effect.word);
+    else if (effect.kind === "rollCall") this.#ports.rollCall(effect.address);
     else if (effect.kind === "log") this.log.push(`${clock.now().toFixed(1)} ${effect.message}`);
     else if (effect.kind === "remember") this.disk = effect.wanted;
     else if (effect.kind === "commandDone")

@@ -42,6 +42,8 @@ test("32 hosts converge, and one datagram per host and period is enough afterwar
   timeout: 240_000,
 }, () => {
   const lab = converged(32);
+  // Each host repeats its holdings for some seconds after a change.
+  lab.run(8000);
   const before = lab.messages;
   lab.run(2000);
   expect((lab.messages - before) / 32).toBeLessThanOrEqual(11);

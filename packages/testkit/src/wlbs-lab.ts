@@ -7,6 +7,7 @@ import { DropChecker } from "./checks/connections.ts";
 import { ownedShare } from "./checks/coverage.ts";
 import { EpochChecker } from "./checks/epochs.ts";
 import { overlapOf } from "./checks/overlap.ts";
+import { ResetChecker } from "./checks/resets.ts";
 import type { CheckName, Violation } from "./checks/violation.ts";
 import { FakeClock } from "./fake-clock.ts";
 import type { HeartbeatRecords } from "./heartbeat-records.ts";
@@ -44,6 +45,7 @@ export class WlbsLab {
   /** Null unless the kernels record the heartbeats that firewalls drop. */
   heartbeatRecords: HeartbeatRecords | null = null;
   readonly cuts = new DropChecker();
+  readonly resets = new ResetChecker(this);
   readonly epochs = new EpochChecker();
   /** How often two partitioned kernels accepted the same new flows, which is the cost of partition policy `serve`. */
   splitOverlaps = 0;
@@ -94,6 +96,7 @@ export class WlbsLab {
         isSteady: this.#isSteady,
         send: (message) => this.#broadcast(host, message),
         say: (word) => this.heartbeatRecords?.said(host, word),
+        rollCall: (address) => this.#callRoll(host, address),
         onBoot: () => this.heartbeatRecords?.booted(host),
         onKernel: (cut, grew) => this.#onKernel(host, cut, grew),
         onStep: () => this.#onStep(host),
@@ -107,6 +110,12 @@ export class WlbsLab {
     const host = this.#makeHost(node, hostId);
     this.hosts.push(host);
     return host;
+  }
+
+  #callRoll(from: SimHost, address: string): void {
+    const to = this.hosts.find(({ kernel }) => kernel.plane?.dedicatedIp === address);
+    if (to && !to.isReleased && !from.isReleased)
+      this.network.roundTrip(from.node, to.node, () => from.feed({ kind: "present", now: 0, address }));
   }
 
   #broadcast(from: SimHost, message: WlbsMessage): void {
@@ -197,6 +206,8 @@ export class WlbsLab {
       if (why) this.fail("connections", why);
     }
     if (grew) this.#checkOwners(host);
+    const why = this.resets.whyWrong(host);
+    if (why) this.fail("resets", why);
   }
 
   #onStep(host: SimHost): void {

@@ -21,4 +21,10 @@ export class ClockSkews {
     this.#samples = [...recent, { from, skewMs, at: now }].slice(-maxSamples);
     return Math.max(...this.#samples.filter((each) => each.from === from).map((each) => each.skewMs));
   }
+
+  /** Whether several of this sender's heartbeats have been stale, for at least a second. */
+  hasLasted(from: string): boolean {
+    const own = this.#samples.filter((each) => each.from === from);
+    return own.length > 2 && this.#clock.monotonicMs() - (own[0]?.at ?? 0) >= 1_000;
+  }
 }

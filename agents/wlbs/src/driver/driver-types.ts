@@ -39,7 +39,7 @@ export interface DriverConfig {
 /** A result from the main thread that the state machine needs. */
 export type MainThreadEvent = Extract<
   UntimedEvent,
-  { kind: "health" | "countFailed" | "announce" | "reception" }
+  { kind: "health" | "countFailed" | "announce" | "reception" | "repaired" }
 >;
 
 export interface DriverStatus {
@@ -65,6 +65,7 @@ export interface ConnectionCounts {
   generation: number;
   open: number;
   rules: RuleConnections[];
+  kept?: number[];
 }
 
 export interface CommandReply {

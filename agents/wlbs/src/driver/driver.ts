@@ -93,6 +93,7 @@ export class WlbsDriver implements Driver {
       },
       onDeferred: () => this.#sleep(),
       onComplaint: () => listener.onRequest({ kind: "testLink" }),
+      onPresent: (address) => this.#machine.dispatch({ kind: "present", address }),
     });
     this.#dropDetector = new DroppedHeartbeatDetector({
       clock,
@@ -169,11 +170,11 @@ export class WlbsDriver implements Driver {
   }
 
   /** Ignores counts classified by rules that have since been replaced: they would mark the wrong buckets as busy. */
-  async counted({ generation, open, rules }: ConnectionCounts): Promise<void> {
+  async counted({ generation, rules, ...counts }: ConnectionCounts): Promise<void> {
     if (generation !== this.#kernel.plane?.generation) return;
     // A stopping agent retains no sessions: without its lease, no host would answer those clients.
     const retained = this.#isStopping ? rules.map((rule) => ({ ...rule, moved: [] })) : rules;
-    this.#machine.dispatch({ kind: "connections", open, rules: retained });
+    this.#machine.dispatch({ kind: "connections", ...counts, rules: retained });
   }
 
   async leave(): Promise<void> {
@@ -272,6 +273,7 @@ export class WlbsDriver implements Driver {
   #execute(effect: WlbsEffect): void {
     if (effect.kind === "send") this.#send(effect.message);
     else if (effect.kind === "say") this.#heartbeats.sendSignal(effect.word);
+    else if (effect.kind === "rollCall") this.#heartbeats.callRoll(effect.address);
     else if (effect.kind === "commandDone")
       this.#replies.set(effect.id, { code: effect.code, message: effect.message });
     else if (effect.kind === "log") this.#options.log[effect.level]({}, effect.message);

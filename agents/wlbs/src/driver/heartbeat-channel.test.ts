@@ -112,3 +112,12 @@ test("a flood of repeats does not accumulate", async () => {
   expect(seqs().length).toBeGreaterThan(100);
   expect(channel.takeDeferred().length).toBeLessThan(100);
 });
+
+test("another cluster in the same group is no forger", async () => {
+  const { channel, clock, sender, deliver } = await setUp();
+  const theirs = new HeartbeatCodec({ keys: [{ id: 1, key: Buffer.alloc(32, 2).toString("base64") }] });
+  const beatOf = (cluster: string) =>
+    theirs.encode({ ...silent, cluster, ...sender, seq: 1, draining: false, acks: [] }, clock.nowMs());
+  await deliver(beatOf("second"), beatOf("second"), beatOf(policy.cluster));
+  expect(channel.rejections.counts()).toEqual({ "other-cluster": 2, "bad-signature": 1 });
+});

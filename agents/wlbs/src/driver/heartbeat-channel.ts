@@ -19,7 +19,7 @@ import {
   type WlbsPolicy,
 } from "@bulkhead/core/wlbs";
 import type { MulticastTransport, OpenMulticast, OpenUnicast } from "@bulkhead/net";
-import { HeartbeatCodec, type HeartbeatKey } from "@bulkhead/protocol";
+import { claimedCluster, HeartbeatCodec, type HeartbeatKey, type HeartbeatVerdict } from "@bulkhead/protocol";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { ClockSkews } from "./clock-skews.ts";
 import { DeferredHeartbeats, type ReceivedDatagram } from "./deferred-heartbeats.ts";
@@ -46,6 +46,8 @@ export interface HeartbeatChannelOptions {
   onDeferred(): void;
   /** A peer has measured a loss of packets to or from this host. */
   onComplaint?: () => void;
+  /** The kernel with this dedicated IP has answered a roll call. */
+  onPresent?: (address: string) => void;
 }
 
 /** The parts of the state machine that the heartbeat channel uses. */
@@ -93,10 +95,12 @@ export class HeartbeatChannel {
     this.#wallClock = new SteadyWallClock(options.clock);
     this.#skews = new ClockSkews(options.clock);
     this.rejections = new RejectionCounter(options.clock, options.log);
-    const { openUnicast: open, clock, log, onComplaint } = options;
+    const { openUnicast: open, clock, log, onComplaint, onPresent } = options;
     const onDatagram = (bytes: Uint8Array, from: string): void =>
       this.#enqueue({ bytes, from, isCopy: true });
-    this.#unicast = open ? new UnicastHeartbeats({ open, clock, log, onDatagram, onComplaint }) : null;
+    this.#unicast = open
+      ? new UnicastHeartbeats({ open, clock, log, onDatagram, onComplaint, onPresent })
+      : null;
   }
 
   /** Takes the keys newest first: the first one signs, and all are accepted. Throws if a key is too short. */
@@ -160,6 +164,10 @@ export class HeartbeatChannel {
 
   async testLink(addresses: readonly string[]): Promise<Echoes[]> {
     return (await this.#unicast?.echoes.test(addresses)) ?? [];
+  }
+
+  callRoll(address: string): void {
+    this.#unicast?.callRoll(address);
   }
 
   /** Sends an unsigned signal for peers whose firewalls drop our heartbeats. */
@@ -250,23 +258,42 @@ export class HeartbeatChannel {
   }
 
   /** Returns null, and counts the rejection, if the datagram is invalid. */
-  #decode({ bytes, from }: ReceivedDatagram, wallMs: number): WlbsMessage | null {
+  #decode(arrival: ReceivedDatagram, wallMs: number): WlbsMessage | null {
+    const { bytes, from } = arrival;
     const verdict = this.#codec?.decode(bytes, wallMs, this.#hostId);
     if (!verdict) return null;
-    if (verdict.ok) this.#wallClock.heard();
     if (!verdict.ok) {
-      // Duplicates are expected while two sockets are in use or a peer also sends unicast copies, so don't report them.
-      const hasTwoPaths = this.#previous !== null || this.#unicast?.mayDuplicate(from) === true;
-      const isLate = verdict.reason === "replayed" || verdict.reason === "reordered";
-      const skew =
-        verdict.skewMs === undefined ? "" : describeSkew(this.#skews.estimate(from, verdict.skewMs));
-      if (!isLate || !hasTwoPaths) this.rejections.record(verdict.reason, from, skew);
+      if (verdict.reply && !this.#isUnicast) this.#transport?.send(verdict.reply);
+      if (verdict.reply) this.#unicast?.reply(verdict.reply, from);
+      this.#recordRejection(verdict, arrival);
       return null;
     }
+    this.#wallClock.heard();
     const { cluster } = verdict.message;
     if (cluster === this.#endpoint?.cluster) return verdict.message;
     this.rejections.record("other-cluster", from, `cluster ${cluster}`);
     return null;
+  }
+
+  #recordRejection(
+    { reason, skewMs }: HeartbeatVerdict & { ok: false },
+    { bytes, from }: ReceivedDatagram,
+  ): void {
+    if (reason === "handshake") return;
+    if (skewMs !== undefined) {
+      const estimate = this.#skews.estimate(from, skewMs);
+      // Until then, the sender may still respond to the challenge.
+      if (this.#skews.hasLasted(from)) this.rejections.record(reason, from, describeSkew(estimate));
+      return;
+    }
+    // Another cluster has its own keys.
+    const cluster = reason === "bad-signature" || reason === "unknown-key" ? claimedCluster(bytes) : null;
+    if (cluster !== null && cluster !== this.#endpoint?.cluster)
+      return this.rejections.record("other-cluster", from, `cluster ${cluster}`);
+    // Duplicates are expected while two sockets are in use or a peer also sends unicast copies, so don't report them.
+    const hasTwoPaths = this.#previous !== null || this.#unicast?.mayDuplicate(from) === true;
+    if (!hasTwoPaths || (reason !== "replayed" && reason !== "reordered"))
+      this.rejections.record(reason, from, "");
   }
 
   #scheduleReopen(endpoint: SocketAddress, reason: string): void {

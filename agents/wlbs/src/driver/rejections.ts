@@ -13,8 +13,9 @@ const hints: Partial<Record<RejectionReason, string>> = {
   "unknown-key": "the sender uses a key that this host does not have; apply the fleet file to both hosts",
   "bad-signature": "invalid signature; find out what is sending to this multicast group",
   "wrong-version": "the sender runs a different agent version; update it",
-  stale: "the two hosts' clocks differ by more than 30 s; synchronize them with NTP",
-  "other-cluster": "another cluster uses the same group and key; move one of them to a different group",
+  stale:
+    "it is a replay, or an agent up to 0.5 has a clock that is over 30 s off; synchronize the clocks with NTP",
+  "other-cluster": "another cluster uses the same group, which is harmless",
   reordered:
     "it arrived after a newer one from the same host; check for a network path that reorders packets",
   replayed: "it is a duplicate or far out of order; check for a network loop or a replay attack",

@@ -153,5 +153,5 @@ const reportableEvents: ReadonlySet<UntimedEvent["kind"]> = new Set([
 ]);
 
 function isReportableEffect({ kind }: WlbsEffect): boolean {
-  return kind !== "send" && kind !== "renewLease";
+  return kind !== "send" && kind !== "renewLease" && kind !== "rollCall";
 }

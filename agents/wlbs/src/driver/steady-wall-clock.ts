@@ -1,8 +1,7 @@
 /**
- * The clock for heartbeat timestamps. It follows the wall clock, so that replayed datagrams go stale, but does not
- * jump while peers are heard: a host whose clock was stepped by an hour would be cut off from its cluster, and both
- * sides would answer every client. A host that hears no peers resynchronizes with the wall clock, so one that booted
- * with the wrong time is heard as soon as its clock is corrected.
+ * The clock for heartbeat timestamps. Agents up to 0.5 accept only a time within 30 s of their own, so it follows the
+ * wall clock, but does not jump while peers are heard. A host that hears no peers resynchronizes with the wall clock, so
+ * that such agents hear it as soon as its clock is corrected.
  */
 import type { Clock } from "@bulkhead/runtime";
 
@@ -26,7 +25,7 @@ export class SteadyWallClock {
     return now + this.#offsetMs;
   }
 
-  /** Call when a heartbeat is accepted, which shows that our time agrees with a peer's. */
+  /** Call when a heartbeat is accepted. */
   heard(): void {
     this.#heardAt = this.#clock.monotonicMs();
   }

@@ -12,6 +12,7 @@ import {
   type ClusterHost,
   hasUnicastHeartbeats,
   loopbackEndpoint,
+  rollCall,
   type WlbsPolicy,
 } from "@bulkhead/core/wlbs";
 import type { OpenUnicast, UnicastTransport } from "@bulkhead/net";
@@ -20,6 +21,10 @@ import { EchoExchange } from "./echoes.ts";
 
 /** Unauthenticated, because it only gets a cluster host copies of what is multicast anyway. */
 const copyRequest = Buffer.from("bulkhead: I miss your heartbeats");
+const [rollCallRequest, rollCallAnswer] = [
+  Buffer.from(rollCall.request, "latin1"),
+  Buffer.from(rollCall.answer, "latin1"),
+];
 /** How long a requester receives copies, and how often it repeats the request. */
 const minCopyWindowMs = 3_000;
 const requestIntervalMs = 1_000;
@@ -42,6 +47,7 @@ export interface UnicastHeartbeatsOptions {
   log: Logger;
   onDatagram(bytes: Uint8Array, from: string): void;
   onComplaint?: (() => void) | undefined;
+  onPresent?: ((address: string) => void) | undefined;
 }
 
 /** Monotonic timestamps in ms. */
@@ -140,6 +146,14 @@ export class UnicastHeartbeats {
     for (const address of this.#peers.keys()) this.#transport?.send(bytes, address, port);
   }
 
+  reply(datagram: Uint8Array, address: string): void {
+    if (this.#peers.has(address) || this.#isOnlyPath) this.#transport?.send(datagram, address);
+  }
+
+  callRoll(address: string): void {
+    this.#transport?.send(rollCallRequest, address);
+  }
+
   noteMulticast(from: string): void {
     const peer = this.#peers.get(from);
     if (peer) peer.lastMulticastAt = this.#options.clock.monotonicMs();
@@ -215,12 +229,14 @@ export class UnicastHeartbeats {
   }
 
   #receive(bytes: Uint8Array, from: string): void {
+    if (rollCallAnswer.equals(bytes)) return this.#options.onPresent?.(from);
     const peer = this.#peers.get(from);
     const now = this.#options.clock.monotonicMs();
     if (peer && this.echoes.receive(bytes, from)) {
       peer.lastEchoAt = now;
       return;
     }
+    if (rollCallRequest.equals(bytes)) return;
     if (!copyRequest.equals(bytes)) {
       if (peer) peer.lastUnicastAt = now;
       return this.#options.onDatagram(bytes, from);

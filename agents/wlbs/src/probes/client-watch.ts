@@ -1,6 +1,6 @@
 /** Follows the kernel's counters of each port rule's real clients. It is only evidence for the controller, and moves no clients. */
 
-import { getOwn } from "@bulkhead/core/fleet";
+import { getOwn, isIpv4 } from "@bulkhead/core/fleet";
 import {
   type ClientHistory,
   clientFailure,
@@ -17,6 +17,7 @@ export class ClientWatch {
   readonly #clock: Clock;
   #histories = new Map<string, ClientHistory>();
   #hasDnat = false;
+  #isDualStack = false;
   #arrivals = { count: -1, at: 0 };
 
   constructor(clock: Clock) {
@@ -26,6 +27,7 @@ export class ClientWatch {
   sampled({ clients, sorting, traffic, hasDnat }: KernelSample): void {
     const common = { at: this.#clock.monotonicMs(), blocked: traffic.blockedPackets };
     this.#hasDnat = hasDnat;
+    this.#isDualStack = new Set(sorting.vips.map((vip) => isIpv4(vip))).size > 1;
     const count = arrivalsOf({ clients, traffic });
     if (count !== this.#arrivals.count) this.#arrivals = { count, at: common.at };
     this.#histories = new Map(
@@ -48,15 +50,21 @@ export class ClientWatch {
   }
 
   /** The counters miss the replies of a forwarded port, which has no socket or passes through DNAT. */
-  describe(rule: PortRule, hasSocket: boolean): Pick<RuleView, "clientFailure" | "servedMsAgo"> {
+  describe(
+    rule: PortRule,
+    hasSocket: boolean,
+  ): Pick<RuleView, "clientFailure" | "servedMsAgo" | "servedMsAgoBy"> {
     const history = this.#histories.get(rule.name);
     if (!history) return {};
     const found = clientFailure(rule, history);
     const isProven = found === "shut-out" || (hasSocket && !this.#hasDnat);
-    const agoMs = this.#clock.monotonicMs() - (history.servedAt ?? Number.NEGATIVE_INFINITY);
+    const agoMs = (at: number | null): number =>
+      Math.round(Math.min(this.#clock.monotonicMs() - (at ?? Number.NEGATIVE_INFINITY), servedMsAgoMax));
+    const { ipv4, ipv6 } = history.servedAtBy;
     return {
       ...(found && isProven && { clientFailure: found }),
-      servedMsAgo: Math.round(Math.min(agoMs, servedMsAgoMax)),
+      servedMsAgo: agoMs(history.servedAt),
+      ...(this.#isDualStack && { servedMsAgoBy: { ipv4: agoMs(ipv4), ipv6: agoMs(ipv6) } }),
     };
   }
 }

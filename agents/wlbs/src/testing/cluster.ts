@@ -9,6 +9,7 @@ import {
   type HookRun,
   type Link,
   type ObservedHeartbeat,
+  rollCall,
   signalPort,
   type WlbsPolicy,
   type WlbsStatus,
@@ -82,7 +83,15 @@ export class TestCluster {
   /** The arrival time of the last frame, by "sender destination" and port. */
   readonly #frames = new Map<string, Map<number, number>>();
 
+  readonly #kernels = new Map<string, FakeBackend>();
+
   constructor() {
+    const [request, answer] = [
+      Buffer.from(rollCall.request, "latin1"),
+      Buffer.from(rollCall.answer, "latin1"),
+    ];
+    this.segment.reflect = (to, bytes) =>
+      this.#kernels.get(to)?.current && request.equals(bytes) ? answer : null;
     this.segment.onFrame = (from, port, to) => {
       const key = `${from} ${to ?? "group"}`;
       const ports = this.#frames.get(key) ?? new Map<number, number>();
@@ -110,6 +119,7 @@ export class TestCluster {
   host(node: string): TestHost {
     const { clock, segment } = this;
     const kernel = new FakeBackend(() => clock.monotonicMs());
+    this.#kernels.set(addressOf(node), kernel);
     kernel.beats = () => this.#beatsAt(addressOf(node), kernel.current);
     const warnings: string[] = [];
     const link: Link = { up: true, mac: "02:00:00:00:00:01" };

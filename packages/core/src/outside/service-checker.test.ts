@@ -26,10 +26,14 @@ function targetOf(service: string, rule: Partial<RuleIntent> = {}, intent: Inten
 }
 
 /** Returns how a connection differs from one that passes. Null: the observer does not answer. */
-type Network = (observer: string, node: string) => Partial<CheckResult> | null | false;
+type Network = (observer: string, node: string, address: string) => Partial<CheckResult> | null | false;
 
-function watch(service: string, rule: Partial<RuleIntent> = {}, paths = new Set<string>()) {
-  const target = targetOf(service, rule);
+function watch(
+  service: string,
+  rule: Partial<RuleIntent> = {},
+  { paths = new Set<string>(), intent = sampleIntent() } = {},
+) {
+  const target = targetOf(service, rule, intent);
   const checker = new ServiceChecker(target, paths);
   const nodes = target.front ? hosts : ["db-1"];
   checker.follow(nodes);
@@ -40,6 +44,7 @@ function watch(service: string, rule: Partial<RuleIntent> = {}, paths = new Set<
     sent: 0,
     available: () => true as boolean,
     hasClients: false,
+    clientFamily: "ipv4",
   };
   const nodeOf = (observer: string, { sourcePort: port }: OutsideCheck): string => {
     if (!target.front) return "db-1";
@@ -60,14 +65,19 @@ function watch(service: string, rule: Partial<RuleIntent> = {}, paths = new Set<
           ms: 1,
           isConnected: true,
         };
-        const changes = checks.map((check) => network(observer, nodeOf(observer, check)));
+        const changes = checks.map((check) => network(observer, nodeOf(observer, check), check.address));
         if (!changes.includes(null))
           results.set(
             observer,
             changes.map((change) => ({ ...passed, ...change }) as CheckResult),
           );
       }
-      checker.end(round, { now: rig.now, results, servedAt: () => (rig.hasClients ? rig.now : 0) });
+      checker.end(round, {
+        now: rig.now,
+        results,
+        servedAt: (_, family = rig.clientFamily as never) =>
+          rig.hasClients && family === rig.clientFamily ? rig.now : 0,
+      });
     }
     const { summary, failures } = checker.evidence;
     return {
@@ -188,6 +198,19 @@ describe("a failure", () => {
       expect([run(2.5, () => timeout).failing, run(3).failing]).toEqual([[], []]);
   });
 
+  it.each([
+    ["ipv4", []],
+    ["ipv6", hosts],
+  ])("of IPv4 alone, while real clients connect over %s, is reported for %j", (clientFamily, failing) => {
+    const intent = sampleIntent();
+    intent.wlbs.web!.vips = [...intent.wlbs.web!.vips, "fd77::100/64"];
+    const rig = Object.assign(watch("web/http", {}, { intent }), { hasClients: true, clientFamily });
+    rig.run(10);
+    expect(rig.run(20, (_observer, _node, address) => !address.includes(":") && timeout).failing).toEqual(
+      failing,
+    );
+  });
+
   it("is not reported on a path that has never worked, which is then tried rarely", () => {
     const rig = watch("data/sql");
     expect(rig.run(20, () => timeout)).toMatchObject({
@@ -214,7 +237,7 @@ describe("a failure", () => {
   it("is not reported by observers that the rule's sources exclude", () => {
     const { run, paths } = watch("web/http");
     run(10);
-    const limited = watch("web/http", { sources: ["192.0.2.0/24"] }, paths);
+    const limited = watch("web/http", { sources: ["192.0.2.0/24"] }, { paths });
     expect(limited.run(30, () => timeout)).toMatchObject({
       failing: [],
       hint: expect.stringContaining("sources exclude"),
@@ -225,7 +248,7 @@ describe("a failure", () => {
     const { run, paths, checker } = watch("data/sql");
     run(10);
     expect([...paths].sort()).toEqual(pathsOf(checker.target).sort());
-    expect(watch("data/sql", {}, paths).run(5, () => timeout).failing).toEqual(["db-1"]);
+    expect(watch("data/sql", {}, { paths }).run(5, () => timeout).failing).toEqual(["db-1"]);
   });
 
   it("survives a deployment, but not a move to another node", () => {

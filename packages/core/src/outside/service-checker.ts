@@ -1,5 +1,5 @@
 /** Decides when and how one service is checked from outside, and what the results prove. The controller sends the checks. */
-import { endpointText, groupBy, inSubnet, type Message, parseCidr, render } from "../fleet/index.ts";
+import { endpointText, groupBy, inSubnet, isIpv4, type Message, parseCidr, render } from "../fleet/index.ts";
 import type { OutsideEvidence, OutsideSummary } from "../services/index.ts";
 import type { BucketTable } from "../wlbs/index.ts";
 import type { CheckResult, Endpoint, OutsideCheck } from "./check.ts";
@@ -47,8 +47,8 @@ export interface RoundEnd {
   now: number;
   /** By observer, in the order of its checks. An observer that did not answer is missing. */
   results: ReadonlyMap<string, readonly CheckResult[]>;
-  /** When a real client last completed a connection on the node; 0 if unknown. */
-  servedAt(node: string): number;
+  /** When a real client last completed a connection on the node, in that address family if one is given; 0 if unknown. */
+  servedAt(node: string, family?: "ipv4" | "ipv6"): number;
 }
 
 interface Streak extends Suspicion {
@@ -256,9 +256,11 @@ export class ServiceChecker {
         const key = suspicionKey(suspicion);
         const before = this.#streaks.get(key);
         const since = before?.since ?? at;
-        const mayBeFirewalled = !hasNamedObservers && suspicion.isUnconnected && !suspicion.isPartial;
+        const mayBeFirewalled = !hasNamedObservers && suspicion.isUnconnected && suspicion.isWholeFamily;
+        const family = isIpv4(suspicion.address) ? "ipv4" : "ipv6";
+        const lastClientAt = (): number => servedAt(suspicion.node, suspicion.isPartial ? family : undefined);
         // A host reports once a second, so its last client can seem a little later than the first failure.
-        const isDisproved = mayBeFirewalled && servedAt(suspicion.node) > since + 1_500;
+        const isDisproved = mayBeFirewalled && lastClientAt() > since + 1_500;
         const rounds = (before?.rounds ?? 0) + 1;
         const isLasting = before?.isLasting || (rounds >= suspicion.roundsNeeded && now - since >= confirmMs);
         return [key, { ...suspicion, since, seenAt: now, rounds, isLasting, isDisproved }];

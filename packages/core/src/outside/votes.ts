@@ -1,6 +1,6 @@
 /** Turns the results of one round into failures of the service, and separates them from failures of an observer. */
 
-import { endpointText, groupBy, type Message } from "../fleet/index.ts";
+import { endpointText, groupBy, isIpv4, type Message } from "../fleet/index.ts";
 import { isTimeout } from "../released/outside-checks.ts";
 import type { OutsideFailure } from "../services/index.ts";
 import type { CheckResult, Endpoint } from "./check.ts";
@@ -21,6 +21,8 @@ export type Vote = Attempt & { node: string };
 export interface Suspicion extends Endpoint, Omit<OutsideFailure, "since"> {
   /** No handshake completed. */
   isUnconnected: boolean;
+  /** No check in its address family has passed on that node, as after a ban of the observers' addresses. */
+  isWholeFamily: boolean;
   /** Chance can look like it, so it counts only after this many rounds in a row. */
   roundsNeeded: number;
 }
@@ -43,7 +45,7 @@ export function suspicionsOf(votes: readonly Vote[]): Suspicion[] {
 export const isDelayed = ({ result }: Attempt): boolean => result.ms >= 900;
 
 function partial({ address, port, node }: Vote, detail: Message, roundsNeeded: number): Suspicion {
-  const certainty = { isConfirmed: true, isUnconnected: false, isPartial: true };
+  const certainty = { isConfirmed: true, isUnconnected: false, isWholeFamily: false, isPartial: true };
   return { address, port, node, detail, ...certainty, roundsNeeded };
 }
 
@@ -87,8 +89,21 @@ function unusableEndpoints(votes: readonly Vote[]): Suspicion[] {
       observers.some((observer) => passing.includes(observer)) ||
       (passing.length === 0 && observersOf(open.filter(isSameEndpoint)).length > 1);
     const isPartial = passes.some((other) => other.node === node);
+    const isWholeFamily = !passes.some(
+      (other) => other.node === node && isIpv4(other.address) === isIpv4(address),
+    );
     const detail = failureDetail("unusable", endpointText(vote), result.text);
-    return { address, port, node, detail, isConfirmed, isUnconnected, isPartial, roundsNeeded: 2 };
+    return {
+      address,
+      port,
+      node,
+      detail,
+      isConfirmed,
+      isUnconnected,
+      isWholeFamily,
+      isPartial,
+      roundsNeeded: 2,
+    };
   });
 }
 

@@ -14,6 +14,7 @@ export const findingTexts = {
   forwarded: "the port may be forwarded, and there is no health check",
   "no-evidence": "there is no health check, and the agent cannot tell whether anything listens",
   "probe-on-trial": "the changed health check has never passed",
+  "unit-suspect": "its unit fails the health check of another rule",
   "awaits-policy": "the rule is not in effect yet",
   "awaits-probe": "the health check has no result yet",
   "awaits-listener": "the agent has not looked for a listener yet",
@@ -36,5 +37,6 @@ export const hostDetail = defineMessages({
   joining: (cause: string | null) => phrase(cause ?? "joining"),
   "probe-fails": (output: ProgramOutput | null, rule: PortRule) =>
     output ? probeResult(output, rule) : "the health check fails",
+  "unit-suspect": (unit: string, service: string) => `${unit} fails the health check of ${service}`,
   "probe-on-trial": (failure: Message) => `${findingTexts["probe-on-trial"]} (${render(failure)})`,
 });

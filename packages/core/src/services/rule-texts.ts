@@ -68,6 +68,11 @@ export const say = defineMessages({
       `${hosts.map(detailOf)[0]} on ${names(hosts)}`,
       `If clients can connect, correct the rule's probe. Otherwise, repair the server on ${names(hosts)}.`,
     ),
+  "unit-suspect": ({ rule }: RuleFacts, hosts: NodeVerdict[]) =>
+    explain(
+      `${percent(shareOf(hosts))} of new clients may fail (${details(hosts)})`,
+      `Repair ${unitOf(rule)} on ${names(hosts)}. If this rule had the same probe, its clients would go to other hosts too.`,
+    ),
   unchecked: (hosts: NodeVerdict[]) => {
     const update = hosts.every(is("forwarded", "idle-on-demand"))
       ? ""

@@ -8,9 +8,9 @@ import { having, is, ownersOf, shareOf } from "./nodes.ts";
 import { type RuleFacts, say } from "./rule-texts.ts";
 import { type NodeVerdict, type ServiceIdentity, type Status, serviceId, type Verdict } from "./service.ts";
 import { atRisk, down, off, partlyDown, unknown, up } from "./status.ts";
-import { unitOf } from "./units.ts";
+import { unitOf, withUnitEvidence } from "./units.ts";
 
-type Cluster = Pick<WlbsPolicy, "cluster" | "heartbeat" | "replaces" | "vips">;
+type Cluster = Pick<WlbsPolicy, "cluster" | "heartbeat" | "replaces" | "rules" | "vips">;
 
 /** A host that its peers have dropped is lost once it misses one report. If it keeps reporting, the cluster is split. */
 const missedReportMs = 1_500;
@@ -27,7 +27,13 @@ export function ruleIdentity(
 /** `hosts` has one entry for each host of the cluster. */
 export function judgeRule(policy: Cluster, rule: PortRule, hosts: readonly HostEvidence[]): Verdict {
   const witnesses = hosts.filter(isWitness);
-  const judged = hosts.map((host) => withPeerEvidence(hostVerdict(rule, host), { policy, host, witnesses }));
+  const judged = hosts.map((host) =>
+    withPeerEvidence(withUnitEvidence(hostVerdict(rule, host), { policy, rule, host }), {
+      policy,
+      host,
+      witnesses,
+    }),
+  );
   const nodes = withSilentShares(withOnDemandEvidence(judged));
   const owners = hosts.filter((_, index) => (judged[index]?.share ?? 0) > 0);
   const epochs = new Set(owners.map(({ status }) => status?.epoch)).size;
@@ -89,7 +95,7 @@ function statusOf(facts: RuleFacts, isReporting: boolean): Status {
   if (!isReporting) return unknown("no-report", say("no-reports", facts.cluster));
   if (facts.nodes.every(({ health }) => health === "off")) return off("stopped", whyOff(facts));
   const owners = ownersOf(facts.nodes);
-  return failureStatus(facts, owners) ?? unknownStatus(owners) ?? servingStatus(facts, owners);
+  return failureStatus(facts, owners) ?? unknownStatus(facts, owners) ?? servingStatus(facts, owners);
 }
 
 function whyOff(facts: RuleFacts): Status["message"] {
@@ -120,12 +126,14 @@ function failureStatus(facts: RuleFacts, owners: NodeVerdict[]): Status | null {
 }
 
 /** Null if every host that takes clients is known to work. */
-function unknownStatus(owners: NodeVerdict[]): Status | null {
+function unknownStatus(facts: RuleFacts, owners: NodeVerdict[]): Status | null {
   const silent = having(owners, "silent");
   if (silent.length > 0) return unknown("no-report", say("silent", silent));
   const unchecked = having(owners, "unchecked");
   const onTrial = unchecked.filter(is("probe-on-trial"));
   if (onTrial.length > 0) return unknown("probe-on-trial", say("probe-on-trial", onTrial));
+  const suspects = unchecked.filter(is("unit-suspect"));
+  if (suspects.length > 0) return unknown("unchecked", say("unit-suspect", facts, suspects));
   if (unchecked.length > 0) return unknown("unchecked", say("unchecked", unchecked));
   const pending = having(owners, "pending");
   return pending.length > 0 ? unknown("pending", say("pending", pending)) : null;

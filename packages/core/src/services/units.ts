@@ -8,8 +8,10 @@ import {
   type Refusal,
   render,
 } from "../fleet/index.ts";
+import { probesOf } from "../probes/index.ts";
 import type { PortRule, WlbsPolicy } from "../wlbs/types.ts";
-import { type HostEvidence, hostVerdict } from "./host.ts";
+import { type HostEvidence, hostVerdict, viewOf } from "./host.ts";
+import { hostDetail } from "./host-details.ts";
 import { detailOf, is, servingNodesOf } from "./nodes.ts";
 import { type NodeVerdict, serviceId } from "./service.ts";
 
@@ -18,6 +20,30 @@ export const unitOf = ({ unit }: Pick<PortRule, "unit">): string | null => (unit
 /** A restart repairs no lease, link or listening address. A failing probe has no finding. */
 export function isServerFailure({ health, finding }: NodeVerdict): boolean {
   return health === "fails" && (finding === undefined || finding === "no-listener" || finding === "stalled");
+}
+
+/** An open port or a running program proves nothing about a server that another rule's probe finds broken. */
+export function withUnitEvidence(
+  verdict: NodeVerdict,
+  {
+    policy,
+    rule,
+    host,
+  }: { policy: Pick<WlbsPolicy, "cluster" | "rules">; rule: PortRule; host: HostEvidence },
+): NodeVerdict {
+  const unit = unitOf(rule);
+  if (unit === null || verdict.health !== "works") return verdict;
+  const broken = policy.rules.find((other) => {
+    const view = other !== rule && unitOf(other) === unit ? viewOf(other, host) : undefined;
+    return view?.health === "failing" && !view.isProbeOnTrial;
+  });
+  if (
+    !broken ||
+    probesOf(rule).some(({ check }) => check.kind === "http" || check.kind === "script" || "expect" in check)
+  )
+    return verdict;
+  const detail = hostDetail("unit-suspect", unit, serviceId(policy.cluster, broken.name));
+  return { ...verdict, health: "unchecked", finding: "unit-suspect", detail, lagMs: 0 };
 }
 
 /** `hosts` are those on which the unit fails. */

@@ -18,6 +18,8 @@ function host(rule: Partial<PortRule> = {}) {
     accepts: 0,
     refusals: 0,
     closes: 0,
+    accepts6: 0,
+    closes6: 0,
     requests: 0,
     replies: 0,
     misaddressed: 0,
@@ -31,7 +33,7 @@ function host(rule: Partial<PortRule> = {}) {
     }
     return clientFailure(sampleRule(2, { startPort: 80, endPort: 80, ...rule }), history!);
   };
-  return { run, sample, servedAt: () => history?.servedAt };
+  return { run, sample, servedAt: () => history?.servedAt, servedAtBy: () => history?.servedAtBy };
 }
 
 it.each<[string, Rates, string | undefined]>([
@@ -59,6 +61,13 @@ it("does not take half-open connections for served clients", () => {
   const { run, servedAt } = host();
   run(10, { attempts: 9_000, accepts: 9_000, closes: 1 });
   expect(servedAt()).toBeNull();
+});
+
+it("knows when each address family was last served", () => {
+  const { run, servedAtBy } = host();
+  run(3, served);
+  run(2, { ...served, accepts6: 5, closes6: 5 });
+  expect(servedAtBy()).toEqual({ ipv4: 3_000, ipv6: 5_000 });
 });
 
 it("starts again when the counters do", () => {

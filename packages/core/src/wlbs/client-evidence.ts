@@ -14,6 +14,9 @@ export interface ClientCounts {
   refusals: number;
   /** Clients' FINs, which follow a completed handshake. */
   closes: number;
+  /** The part of `accepts` and `closes` that is IPv6. */
+  accepts6: number;
+  closes6: number;
   /** UDP datagrams: from clients, from a virtual IP, and from the dedicated IP. */
   requests: number;
   replies: number;
@@ -32,6 +35,8 @@ export interface ClientHistory {
   samples: readonly ClientSample[];
   /** When a real client last completed a connection. */
   servedAt: number | null;
+  /** The same for each address family. */
+  servedAtBy: Record<"ipv4" | "ipv6", number | null>;
   /** A server has answered since the agent started. */
   wasUsed: boolean;
   sources: readonly string[] | null;
@@ -61,7 +66,10 @@ export function nextClientHistory(
   const [first = sample, last = sample] = [kept[0], kept.at(-1)];
   const isReset = arrivals(sample) < arrivals(last) || sample.accepts < last.accepts;
   const [accepts, closes] = [sample.accepts - last.accepts, sample.closes - last.closes];
-  const servedAt = accepts > 0 && closes * 4 >= accepts ? sample.at : (before?.servedAt ?? null);
+  const [accepts6, closes6] = [sample.accepts6 - last.accepts6, sample.closes6 - last.closes6];
+  const lastServed = (accepted: number, closed: number, earlier: number | null = null): number | null =>
+    accepted > 0 && closed * 4 >= accepted ? sample.at : earlier;
+  const servedAt = lastServed(accepts, closes, before?.servedAt);
   const isRecent = servedAt !== null && sample.at - servedAt <= windowMs;
   const hadClients = isRecent || sample.replies > first.replies || Boolean(before?.shutOut);
   const isChanged = before !== undefined && !isSameJson(before.sources, sources);
@@ -69,6 +77,10 @@ export function nextClientHistory(
   return {
     samples: isReset ? [sample] : [...kept, sample],
     servedAt,
+    servedAtBy: {
+      ipv4: lastServed(accepts - accepts6, closes - closes6, before?.servedAtBy.ipv4),
+      ipv6: lastServed(accepts6, closes6, before?.servedAtBy.ipv6),
+    },
     wasUsed: (before?.wasUsed ?? false) || sample.accepts + sample.replies > 0,
     sources,
     shutOut: isChanged ? (sources && hadClients ? sample : null) : earlier,

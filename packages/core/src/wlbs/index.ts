@@ -18,7 +18,7 @@ export * from "./client-evidence.ts";
 export * from "./commands.ts";
 export * from "./data-plane-backend.ts";
 export * from "./fields.ts";
-export { bucketOf, type Client } from "./hash/bucket.ts";
+export { bucketOf, type Client, connectionKey, KEY_COUNT, keyAffinity } from "./hash/bucket.ts";
 export { type Hook, hookFields, hookText } from "./hook-fields.ts";
 export * from "./hooks/invocation.ts";
 export * from "./hooks/progress.ts";
@@ -64,6 +64,7 @@ export type {
   WlbsEvent,
   WlbsRequest,
 } from "./state/events.ts";
+export { LISTED_MAX } from "./state/holdings.ts";
 export { initialState } from "./state/initial-state.ts";
 export type {
   Ack,
@@ -73,6 +74,7 @@ export type {
   EpochView,
   Exceptions,
   Heartbeat,
+  Holdings,
   MemberId,
   Phase,
   Stage,
@@ -80,7 +82,7 @@ export type {
   TablePart,
   WlbsMessage,
 } from "./state/messages.ts";
-export { PAGE_CLIENTS } from "./state/messages.ts";
+export { PAGE_CLIENTS, PAGE_KEYS } from "./state/messages.ts";
 export { memberKey, type WlbsState } from "./state/state.ts";
 export { timingOf } from "./state/timing.ts";
 export * from "./switch-plan.ts";

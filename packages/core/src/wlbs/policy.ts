@@ -58,6 +58,7 @@ export function planeRuleBase(rule: PortRule): Omit<PlaneRule, "table" | "sticky
     affinity,
     ...(sources && { sources }),
     ...(forwardsLocal(rule) && { forwardLocal: true }),
+    ...(hasExceptions(rule) && { keepsClients: true }),
   };
 }
 

@@ -53,6 +53,8 @@ const rule = z.object({
   healthText: programOutput.nullable(),
   /** The position of the first failing probe, and whether it got no response. Absent from agents up to 0.4. */
   failure: z.object({ probe: count, isTimeout: z.boolean() }).exactOptional(),
+  /** The probe keeps failing and recovering, so it counts as failing until it has passed for this long. */
+  holdMs: count.exactOptional(),
   /** The failing probe replaced a check that passed, and has never passed itself, so the fault may be in the probe. */
   isProbeOnTrial: z.boolean().exactOptional(),
   /**
@@ -74,6 +76,8 @@ const rule = z.object({
   clientFailure: z.enum(["unanswered", "misaddressed", "shut-out"]).exactOptional(),
   /** How long ago a real client completed a TCP connection, at most a minute. Absent from agents up to 0.3. */
   servedMsAgo: count.exactOptional(),
+  /** The same for each address family. Absent unless the cluster has both, and from agents up to 0.5. */
+  servedMsAgoBy: z.object({ ipv4: count, ipv6: count }).exactOptional(),
   ownedCount: count,
   drainingCount: count,
   /** TCP connections of this host that the rule covers. */

@@ -26,6 +26,8 @@ export interface PlaneTable {
   owners: BucketTable | null;
   /** Direct mode, front host only: the hosts that still have connections in buckets that others now own, sorted by host ID. */
   drainers: { hostId: number; buckets: number[] }[];
+  /** The buckets in which any unknown connection may be another host's. Absent if there are none. */
+  spared?: number[];
 }
 
 /** A rule in the form that the kernel applies. */
@@ -38,6 +40,8 @@ export interface PlaneRule extends RulePorts {
   sources?: string[];
   /** See `forwardsLocal`. */
   forwardLocal?: true;
+  /** See `hasExceptions`. */
+  keepsClients?: true;
   /** An index into `DataPlane.tables`. Null if the rule is blocked, which drops all its packets, even on open connections. */
   table: number | null;
   /**
@@ -78,6 +82,11 @@ export interface DataPlane {
    * default host before), and foreign on a host that has left.
    */
   unruled: "owned" | "draining" | "foreign";
+  /**
+   * If set, a host with a lease resets the unknown connections in its own buckets, except in those that a table spares, and except
+   * those with one of these keys (`connectionKey`). `unruled` extends that to the traffic that matches no rule.
+   */
+  resets?: { sparedKeys: number[]; unruled: boolean };
   /** Answers ICMP echo. */
   answersEcho: boolean;
   /** Direct mode: this host receives all traffic and forwards it. */
@@ -121,6 +130,12 @@ export function signalPort(heartbeatPort: number, word: HeartbeatSignal): number
   const offset = word === "deaf" ? 2 : 3;
   return heartbeatPort > 65_532 ? heartbeatPort - offset : heartbeatPort + offset;
 }
+
+/**
+ * The payloads of a roll call to the heartbeat port, and of the answer, which the data plane sends without its agent. Both have the
+ * same checksum. Version 0.5 takes the request for a late echo reply, and ignores it.
+ */
+export const rollCall = { request: "bulkhead: echo \x03\x00\xff", answer: "bulkhead: echo \xff\x00\x03" };
 
 /**
  * The loopback address where a host receives copies of its heartbeat traffic, bypassing its own firewall. It uses the all-hosts

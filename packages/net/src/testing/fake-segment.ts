@@ -21,6 +21,8 @@ export interface FakeSegment {
   readonly probes: { from: string; port: number }[];
   /** Called for every frame that reaches a peer's NIC, regardless of its firewall. `to` is set for unicast. */
   onFrame: (from: string, port: number, to?: string) => void;
+  /** The answer that a machine's packet filter gives to a unicast datagram, which then goes no further. */
+  reflect: (to: string, bytes: Uint8Array) => Uint8Array | null;
   /** Set this to drop single frames. */
   loses: (from: string, to: string) => boolean;
   /** Set this to drop all multicast. */
@@ -71,6 +73,7 @@ export function createFakeSegment(): FakeSegment {
     firewalls,
     loses: (from, to) => segment.loses(from, to),
     onFrame: (...frame) => segment.onFrame(...frame),
+    reflect: (to, bytes) => segment.reflect(to, bytes),
   });
   const segment: FakeSegment = {
     open,
@@ -80,6 +83,7 @@ export function createFakeSegment(): FakeSegment {
     sent,
     probes,
     onFrame() {},
+    reflect: () => null,
     loses: () => false,
     dropsMulticast: false,
   };
@@ -91,7 +95,8 @@ function createFakeDirect({
   firewalls,
   loses,
   onFrame,
-}: Pick<FakeSegment, "loses" | "cut" | "firewalls" | "onFrame">): OpenUnicast {
+  reflect,
+}: Pick<FakeSegment, "loses" | "cut" | "firewalls" | "onFrame" | "reflect">): OpenUnicast {
   const listeners = new Map<string, UnicastOptions>();
   /** Outgoing flows, as "from to". The firewall admits replies to them. */
   const opened = new Set<string>();
@@ -106,6 +111,9 @@ function createFakeDirect({
       send(bytes, to, port = options.port) {
         opened.add(`${address} ${to}`);
         if (cut.has(address) || cut.has(to) || loses(address, to)) return;
+        const answer = reflect(to, bytes);
+        if (answer && !loses(to, address) && isLetIn(to, address)) options.onDatagram(answer, to);
+        if (answer) return;
         onFrame(address, port, to);
         if (port === options.port && isLetIn(address, to)) listeners.get(to)?.onDatagram(bytes, address);
       },

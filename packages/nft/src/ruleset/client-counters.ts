@@ -15,6 +15,15 @@ export function clientCounter(kind: keyof ClientCounts, rule: Pick<PlaneRule, "n
 const servedOn = (vip: Target, protocol: "tcp" | "udp"): PlaneRule[] =>
   rulesOn(vip, protocol).filter(({ table }) => table !== null);
 
+const countedIn = (
+  { inet }: RenderContext,
+  kind: "accepts" | "closes",
+  { rule, vip }: { rule: PlaneRule; vip: Target },
+): string =>
+  [kind, ...(vip.isIpv6 ? [`${kind}6` as const] : [])]
+    .map((name) => inet.counter(clientCounter(name, rule)))
+    .join(" ");
+
 const familyOf = ({ isIpv6 }: Target): string => (isIpv6 ? "ip6" : "ip");
 
 /** The rules for packets from clients to these virtual IPs. */
@@ -26,7 +35,7 @@ export function arrivalLines(context: RenderContext, vip: Target): string[] {
     ...servedOn(vip, "tcp").flatMap((rule) => {
       const match = `tcp dport ${rulePortsText(rule)}`;
       return [
-        `${match} tcp flags & fin != 0 ${inet.counter(clientCounter("closes", rule))} return`,
+        `${match} tcp flags & fin != 0 ${countedIn(context, "closes", { rule, vip })} return`,
         `${match} ${onceText(context, vip, rule)}${inet.counter(clientCounter("attempts", rule))} return`,
       ];
     }),
@@ -66,13 +75,14 @@ export function answerLines(context: RenderContext): string[] {
     targetsOf(plane).flatMap((vip) =>
       servedOn(vip, protocol).map((rule) => ({
         rule,
+        vip,
         match: `${protocol} sport ${rulePortsText(rule)} ${familyOf(vip)} saddr ${anyOf(vip.addresses)}`,
       })),
     );
   inet.chain("answers", [
     `tcp dport ${checkRange} return`,
-    ...matches("tcp").flatMap(({ rule, match }) => [
-      `${match} tcp flags & syn != 0 ${inet.counter(clientCounter("accepts", rule))} return`,
+    ...matches("tcp").flatMap(({ rule, vip, match }) => [
+      `${match} tcp flags & syn != 0 ${countedIn(context, "accepts", { rule, vip })} return`,
       `${match} ${inet.counter(clientCounter("refusals", rule))} return`,
     ]),
   ]);

@@ -119,7 +119,7 @@ export function digest(text: string): string {
 }
 
 /** The hash input, which `bucketOf` in core/wlbs reproduces byte for byte. */
-function hashInput(affinity: Affinity, ofIpv6: boolean): string {
+export function hashInput(affinity: Affinity, ofIpv6: boolean): string {
   const address = clientKey(affinity, ofIpv6);
   return affinity === "none" ? `${address} . th sport` : address;
 }

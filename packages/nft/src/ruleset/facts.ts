@@ -15,6 +15,8 @@ export interface HostFacts {
   hasFirewallBypass: boolean;
   /** nft accepts the rules of `fast-path.ts`. */
   hasFastPath: boolean;
+  /** nft and the kernel can return a roll call. */
+  answersRollCall: boolean;
   /** The parameters for lease renewal by packet; null if disabled. */
   renewal: RenewalEndpoint | null;
   /** For unicast mode on a Linux bridge: the index of its single uplink port; null if unknown. */

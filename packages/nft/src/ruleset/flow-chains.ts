@@ -141,14 +141,17 @@ function establishedChain(context: RenderContext, flow: Flow): string {
   const name = `tail_${flow.id}`;
   if (context.netdev.has(name)) return name;
   const { netdev } = context;
-  const mark = `meta mark set meta mark | ${drainingMark}`;
   netdev.chain(name, [
     ...destinationCheckLines(context),
     `meta l4proto != tcp ${dropText(context, flow)}`,
     `${isSyn} ${dropText(context, flow)}`,
-    `${countText(context, netdev, { flow, kind: "d" })} ${mark} ${acceptText}`,
+    acceptDrainingText(context, flow),
   ]);
   return name;
+}
+
+function acceptDrainingText(context: RenderContext, flow: Flow): string {
+  return `${countText(context, context.netdev, { flow, kind: "d" })} meta mark set meta mark | ${drainingMark} ${acceptText}`;
 }
 
 function drainingChain(context: RenderContext, flow: Flow): string {
@@ -217,10 +220,17 @@ function ownedChain(context: RenderContext, flow: Flow): string {
   const name = `own_${flow.id}`;
   if (context.netdev.has(name)) return name;
   const { netdev } = context;
+  const refuse = `${netdev.counter("unleased")} drop`;
+  // Another host may own the bucket by now, so its packets count as draining, and are never reset.
+  netdev.chain(`un_${flow.id}`, [
+    `${isSyn} ${refuse}`,
+    ...(flow.rule?.protocol === "tcp" ? [] : [`meta l4proto != tcp ${refuse}`]),
+    ...rememberLines(context, flow),
+    acceptDrainingText(context, flow),
+  ]);
   netdev.chain(name, [
     ...destinationCheckLines(context),
-    `${isSyn} ${leaseText(context)}`,
-    ...(flow.rule?.protocol === "tcp" ? [] : [`meta l4proto != tcp ${leaseText(context)}`]),
+    `${leaseKey} != @${leaseSet} goto un_${flow.id}`,
     ...rememberLines(context, flow),
     ...(flow.rule ? [`jump ${groupChain(context, flow)}`] : []),
     `${countText(context, netdev, { flow, kind: "a" })} ${acceptText}`,

@@ -11,7 +11,7 @@ export interface TableShape {
 }
 
 /** This type lets nft use the result of `jhash` as a key. A fixed size selects the kernel's fastest hash table. */
-const bucketSpec = `{ typeof symhash mod ${BUCKET_COUNT}; size ${BUCKET_COUNT}; }`;
+export const bucketSpec = `{ typeof symhash mod ${BUCKET_COUNT}; size ${BUCKET_COUNT}; }`;
 
 /** Declares the sets that rules on this table look up. */
 export function declareTable(context: RenderContext, index: number): TableShape {

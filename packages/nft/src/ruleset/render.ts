@@ -28,6 +28,7 @@ export const plainFacts: HostFacts = {
   hasEgress: true,
   hasFirewallBypass: true,
   hasFastPath: true,
+  answersRollCall: true,
   renewal: { port: 40_000, secret: "0123456789abcdef" },
 };
 

@@ -1,6 +1,6 @@
 /**
- * The rules that need conntrack. Strays, which are packets of another host's connections, must never get an RST,
- * because that would kill the connection. Conntrack sees them as `new`, so prerouting drops "new, but not SYN".
+ * The rules that need conntrack. Strays, which are packets of unknown connections, must not get an RST while another
+ * host may have the connection (`resets.ts`). Conntrack sees them as `new`, so prerouting drops "new, but not SYN".
  * Under `notrack` and for adopted connections, only the TCP stack can recognize a stray, so its RST is dropped instead. Pure.
  */
 import { declareAdopted } from "./adopted.ts";
@@ -18,6 +18,7 @@ import {
   targetsOf,
 } from "./context.ts";
 import { rulePortsText } from "./ports.ts";
+import { connectionSet, lostChain } from "./resets.ts";
 
 /** Counts packets to a virtual IP that DNAT has redirected. */
 export const dnatCounter = "redirected";
@@ -36,8 +37,17 @@ export function renderRouting(context: RenderContext): void {
     inet.chain(`stray_t${vip.index}`, strayLines(context, vip, "sa"));
     inet.chain(`straydrain_t${vip.index}`, strayLines(context, vip, "sd"));
     const { isOther } = declareAdopted(context, vip.isIpv6);
+    const unknown = connectionSet(context, "unknown", { ...vip, direction: "request" });
+    const toLost = `meta mark & ${drainingMark} == 0 jump ${lostChain(context, vip)}`;
+    const isTracked = `tcp dport != @${untrackedPorts} ${isOther}`;
+    inet.chain(`unsure_t${vip.index}`, [
+      `${unknown.has} ${toLost}`,
+      // Not an invalid packet: DNAT skips it, so the stack would reset a container's live connection.
+      `ct state new ${isTracked} ${toLost}`,
+      `ct state new,invalid ${isTracked} goto stray_t${vip.index}`,
+    ]);
     inet.chain(chain, [
-      `${isNoSyn} ct state new,invalid tcp dport != @${untrackedPorts} ${isOther} goto stray_t${vip.index}`,
+      `${isNoSyn} ct state new,invalid,untracked jump unsure_t${vip.index}`,
       `ct status dnat meta l4proto tcp ${inet.counter(dnatCounter)}`,
       `meta mark & ${drainingMark} != 0 meta mark set meta mark & ${otherMarks}`,
       ...arrivalLines(context, vip),
@@ -61,11 +71,18 @@ function renderReplies(context: RenderContext): void {
   inet.set({ kind: "set", name: untrackedPorts, spec, elements: null });
   const drop = `${inet.counter("stray")} drop`;
   const families = new Set(targetsOf(plane).map(({ isIpv6 }) => isIpv6));
+  inet.chain("stray_reset", [
+    ...[...families].flatMap((isIpv6) => [
+      `${connectionSet(context, "lost", { isIpv6, direction: "reply" }).has} accept`,
+      `tcp sport @${untrackedPorts} ${connectionSet(context, "unknown", { isIpv6, direction: "reply" }).add}`,
+      `${declareAdopted(context, isIpv6).isReply} ${drop}`,
+    ]),
+    `tcp sport @${untrackedPorts} ${drop}`,
+    `ct state invalid ${drop}`,
+  ]);
   inet.chain("reply", [
     `ct state untracked add @${untrackedPorts} { tcp sport }`,
-    `${isStrayReset} tcp sport @${untrackedPorts} ${drop}`,
-    ...[...families].map((isIpv6) => `${isStrayReset} ${declareAdopted(context, isIpv6).isReply} ${drop}`),
-    `${isStrayReset} ct state invalid ${drop}`,
+    `${isStrayReset} jump stray_reset`,
     ...answerLines(context),
   ]);
   inet.chain(

@@ -101,6 +101,12 @@ serveCommands({
     await Promise.all(pending.splice(0));
     return (await Promise.all(held.map((one) => isAlive(one)))).filter(Boolean).length;
   },
+  /** Sends on every held connection, and counts the hosts of those that are reset within the limit. */
+  heldReset: async (limitMs: number) => {
+    await Promise.all(held.map((one) => isAlive(one, limitMs)));
+    return tally(held.filter(({ socket }) => socket.destroyed).map(({ owner }) => owner));
+  },
+  heldPorts: () => held.map(({ socket, owner }) => ({ owner, port: socket.localPort })),
   drop: () => {
     // Use a reset, because an unanswered FIN would be retransmitted during later tests.
     for (const { socket } of held) socket.resetAndDestroy();

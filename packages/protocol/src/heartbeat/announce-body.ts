@@ -1,6 +1,15 @@
-/** The binary encoding of announcements (drains and exceptions). A page is at most about 1150 bytes. */
+/** The binary encoding of announcements (drains, exceptions and holdings). A page is at most about 1150 bytes. */
 import { canonicalAddress, parseIpv4, parseIpv6 } from "@bulkhead/core/fleet";
-import { BUCKET_COUNT, type Drains, type Exceptions, PAGE_CLIENTS } from "@bulkhead/core/wlbs";
+import {
+  BUCKET_COUNT,
+  type Drains,
+  type Exceptions,
+  type Holdings,
+  KEY_COUNT,
+  LISTED_MAX,
+  PAGE_CLIENTS,
+  PAGE_KEYS,
+} from "@bulkhead/core/wlbs";
 import { Reader, Writer } from "./bytes.ts";
 import { type Sender, SLOTS_MAX } from "./wire-format.ts";
 
@@ -10,7 +19,7 @@ const IPV6 = 6;
 
 type Head = Pick<Drains, "cluster" | "slotsDigest" | "version" | "page" | "pages">;
 
-function writeHead(page: Drains | Exceptions): Writer {
+function writeHead(page: Head): Writer {
   const out = new Writer().text(page.cluster).digest(page.slotsDigest).u32(page.version);
   return out.u16(page.page).u16(page.pages);
 }
@@ -74,4 +83,43 @@ export function readExceptions(bytes: Uint8Array, sender: Sender): Exceptions | 
   const known = clients.filter((client) => client !== null);
   const valid = input.endedExactly() && known.length === count && head.page < head.pages;
   return valid ? { kind: "exceptions", ...sender, ...head, slot, clients: known } : null;
+}
+
+const [IS_DEFAULT, IS_LISTED] = [1, 2];
+
+export function writeHoldings(holdings: Holdings): Uint8Array {
+  const { epoch, isDefault, isListed, assigned, draining, keys } = holdings;
+  const out = writeHead(holdings).u32(epoch.counter).u8(epoch.coordinator);
+  out.u8((isDefault ? IS_DEFAULT : 0) | (isListed ? IS_LISTED : 0)).u32(holdings.slots);
+  out.u16(assigned.length).raw(assigned).u16(draining.length).raw(draining).u16(keys.length);
+  for (const key of keys) out.u32(key);
+  return out.done();
+}
+
+/** Returns null unless the bytes are exactly one page of holdings. */
+export function readHoldings(bytes: Uint8Array, sender: Sender): Holdings | null {
+  const input = new Reader(bytes);
+  const head = readHead(input);
+  const epoch = { counter: input.u32(), coordinator: input.u8() };
+  const [flags, slots] = [input.u8(), input.u32()];
+  const [assigned, draining] = [input.raw(input.u16()), input.raw(input.u16())];
+  const count = input.u16();
+  if (count > PAGE_KEYS || head.page >= head.pages || head.pages > SLOTS_MAX + LISTED_MAX / PAGE_KEYS)
+    return null;
+  const keys = Array.from({ length: count }, () => input.u32());
+  const hasBitmaps = [assigned, draining].every(({ length }) => length === 0 || length === BITMAP_BYTES);
+  if (!input.endedExactly() || !hasBitmaps || keys.some((key) => key >= KEY_COUNT)) return null;
+  const [isDefault, isListed] = [(flags & IS_DEFAULT) !== 0, (flags & IS_LISTED) !== 0];
+  return {
+    kind: "holdings",
+    ...sender,
+    ...head,
+    epoch,
+    isDefault,
+    isListed,
+    slots,
+    assigned,
+    draining,
+    keys,
+  };
 }

@@ -297,3 +297,46 @@ test("in any order, no duplicate, outdated number or overtaken heartbeat is acce
     { numRuns: 60 },
   );
 });
+
+test("a page of holdings round-trips", () => {
+  const bitmap = new Uint8Array(512).fill(5);
+  const head = {
+    ...envelope,
+    kind: "holdings",
+    slotsDigest: "0123456789abcdef",
+    version: 3,
+    page: 1,
+    pages: 48,
+    slots: 0x8000_0001,
+  } as const;
+  const state = { epoch: { counter: 9, coordinator: 2 }, isDefault: true, isListed: false };
+  const keys = Array.from({ length: 256 }, (_, at) => 2 ** 30 - 1 - at);
+  const empty = new Uint8Array(0);
+  for (const content of [
+    { assigned: bitmap, draining: bitmap, keys: [] },
+    { assigned: empty, draining: empty, keys },
+  ]) {
+    const message = { ...head, ...state, ...content };
+    expect(codec(KEY).decode(codec(KEY).encode(message, NOW), NOW)).toEqual({ ok: true, message });
+  }
+});
+
+test("a host with a wrong clock is heard once it has responded to a challenge, and its old datagrams never are", () => {
+  const [ours, theirs, hour] = [codec(KEY), codec(KEY), 3_600_000];
+  const beatAt = (at: number, seq: number, incarnation = NOW) =>
+    theirs.encode({ ...lonelyBeat, seq, incarnation }, at + hour);
+  const replyTo = (verdict: ReturnType<typeof ours.decode>) => (verdict.ok ? undefined : verdict.reply)!;
+  const [recorded, ofEarlierAgent] = [beatAt(NOW - 60_000, 1), beatAt(NOW, 1, NOW - 1)];
+  const challenge = replyTo(ours.decode(beatAt(NOW, 2), NOW, 1));
+  const response = replyTo(theirs.decode(challenge, NOW + hour, 32));
+  expect(ours.decode(beatAt(NOW, 3), NOW, 1)).toEqual({ ok: false, reason: "stale", skewMs: hour });
+  expect(ours.decode(response, NOW, 1)).toEqual({ ok: false, reason: "handshake" });
+  expect(ours.decode(beatAt(NOW + 100, 4), NOW + 100, 1).ok).toBe(true);
+  for (const old of [recorded, ofEarlierAgent])
+    expect(ours.decode(old, NOW + 200, 1)).toMatchObject({ reason: "stale" });
+  // A recorded response doesn't convince a host that has just started.
+  const restarted = codec(KEY);
+  restarted.decode(beatAt(NOW, 5), NOW + 90_000, 1);
+  restarted.decode(response, NOW + 90_000, 1);
+  expect(restarted.decode(beatAt(NOW, 6), NOW + 90_000, 1)).toMatchObject({ reason: "stale" });
+});

@@ -7,18 +7,35 @@
  */
 import { hash, timingSafeEqual } from "node:crypto";
 import type { MemberId, WlbsMessage } from "@bulkhead/core/wlbs";
-import { readDrains, readExceptions, writeDrains, writeExceptions } from "./announce-body.ts";
+import {
+  readDrains,
+  readExceptions,
+  readHoldings,
+  writeDrains,
+  writeExceptions,
+  writeHoldings,
+} from "./announce-body.ts";
 import { Reader, Writer } from "./bytes.ts";
 import { writeHeartbeat } from "./heartbeat-body.ts";
 import { HeartbeatCache } from "./heartbeat-cache.ts";
 import { ReplayGuard } from "./replay.ts";
+import { SenderClocks } from "./sender-clocks.ts";
 import { readLayout, readTable, writeLayout, writeTable } from "./table-body.ts";
 import type { Sender } from "./wire-format.ts";
 
 const MAGIC = 0x42484842;
 /** Version 1 had one table for all rules. Its hosts cannot form a cluster with ours. */
 const VERSION = 2;
-const TYPE = { beat: 1, table: 2, layout: 3, drains: 4, exceptions: 5 } as const;
+const TYPE = {
+  beat: 1,
+  table: 2,
+  layout: 3,
+  drains: 4,
+  exceptions: 5,
+  holdings: 6,
+  challenge: 7,
+  response: 8,
+} as const;
 const HEADER_BYTES = 28;
 /** The header bytes before the sequence number and time, which are constant per message type and incarnation. */
 const FIXED_BYTES = 18;
@@ -29,7 +46,7 @@ const KEY_BYTES_MIN = 16;
 const [BLOCK_BYTES, DIGEST_BYTES, INNER_PAD, OUTER_PAD] = [64, 32, 0x36, 0x5c];
 /** Fits in one Ethernet frame with room for tunnel headers. No Bulkhead host sends more. */
 export const HEARTBEAT_BYTES_MAX = 1300;
-/** The maximum clock skew within a cluster. A recorded datagram is useless after this long. */
+/** A recorded datagram is useless after this long, by our clock and by its sender's. */
 const MAX_AGE_MS = 30_000;
 
 /** `key` is at least 16 bytes, in base64. */
@@ -52,8 +69,11 @@ export type HeartbeatRejection =
 
 export type HeartbeatVerdict =
   | { ok: true; message: WlbsMessage }
-  /** For a stale datagram, `skewMs` is how far the sender's clock is ahead of ours (negative if behind). */
-  | { ok: false; reason: HeartbeatRejection; skewMs?: number };
+  /**
+   * For a stale datagram, `skewMs` is how far the sender's clock is ahead of ours (negative if behind). `handshake` is a challenge or a
+   * response, which only the codec needs. The caller sends `reply` to the sender.
+   */
+  | { ok: false; reason: HeartbeatRejection | "handshake"; skewMs?: number; reply?: Uint8Array };
 
 interface Header extends Sender {
   type: number;
@@ -128,7 +148,15 @@ function writeBody(message: WlbsMessage): Uint8Array {
       return writeDrains(message);
     case "exceptions":
       return writeExceptions(message);
+    case "holdings":
+      return writeHoldings(message);
   }
+}
+
+/** The cluster that a datagram names, which every body begins with. Nothing is verified, so use it only to explain a rejection. */
+export function claimedCluster(bytes: Uint8Array): string | null {
+  const name = new Reader(bytes, HEADER_BYTES).text();
+  return /^[\w.-]{1,63}$/.test(name) ? name : null;
 }
 
 /** Encodes, signs, verifies and decodes one cluster's heartbeats, and tracks sequence numbers to detect replays. */
@@ -140,7 +168,10 @@ export class HeartbeatCodec {
     headerBytes: HEADER_BYTES,
     hostIdAt: HOST_ID_AT,
   });
+  readonly #clocks = new SenderClocks();
   readonly #maxAgeMs: number;
+  /** The sender of the last encoded message. */
+  #self: MemberId | null = null;
 
   /** `keys` are newest first: the first one signs, and all are accepted. Throws RangeError for a key under 16 bytes. */
   constructor(options: { keys: readonly HeartbeatKey[]; maxAgeMs?: number }) {
@@ -155,13 +186,19 @@ export class HeartbeatCodec {
 
   /** Encodes one datagram at wall-clock time `wallMs`. Throws Error without a key, RangeError for an overlong name. */
   encode(message: WlbsMessage, wallMs: number): Uint8Array {
+    const { hostId, incarnation, seq } = message;
+    this.#self = { hostId, incarnation };
+    return this.#sign({ type: TYPE[message.kind], hostId, incarnation, seq }, writeBody(message), wallMs);
+  }
+
+  #sign(from: Sender & { type: number }, body: Uint8Array, wallMs: number): Uint8Array {
     const signer = this.#keys.entries().next();
     if (signer.done)
       throw new Error("The cluster has no heartbeat key. Apply its policy again to deliver one.");
     const [keyId, secret] = signer.value;
-    const header = new Writer().u32(MAGIC).u8(VERSION).u8(TYPE[message.kind]).u8(message.hostId).u8(0);
-    header.u32(keyId).u48(message.incarnation).u32(message.seq).u48(Math.floor(wallMs));
-    const signed = header.raw(writeBody(message)).done();
+    const header = new Writer().u32(MAGIC).u8(VERSION).u8(from.type).u8(from.hostId).u8(0);
+    header.u32(keyId).u48(from.incarnation).u32(from.seq).u48(Math.floor(wallMs));
+    const signed = header.raw(body).done();
     return Buffer.concat([signed, secret.macOf(signed)]);
   }
 
@@ -179,8 +216,25 @@ export class HeartbeatCodec {
     if (!timingSafeEqual(secret.macOf(signed), bytes.subarray(bytes.length - MAC_BYTES))) {
       return refuse("bad-signature");
     }
+    if (header.type === TYPE.challenge || header.type === TYPE.response)
+      return this.#shakeHands(header, signed, wallMs);
     const skewMs = header.sentAtMs - wallMs;
-    if (Math.abs(skewMs) > this.#maxAgeMs) return { ok: false, reason: "stale", skewMs };
+    const isFresh = (aheadMs: number): boolean => Math.abs(skewMs - aheadMs) <= this.#maxAgeMs;
+    if (!isFresh(0) && !isFresh(this.#clocks.aheadMs(header) ?? 0)) {
+      const nonce = reader > 0 ? this.#clocks.challenge(header.hostId, wallMs) : null;
+      if (nonce === null) return { ok: false, reason: "stale", skewMs };
+      const body = new Writer()
+        .text(claimedCluster(signed) ?? "")
+        .u8(header.hostId)
+        .digest(nonce)
+        .done();
+      const reply = this.#sign(
+        { type: TYPE.challenge, hostId: reader, incarnation: 0, seq: 0 },
+        body,
+        wallMs,
+      );
+      return { ok: false, reason: "stale", skewMs, reply };
+    }
     const message = this.#readBody(header, signed, reader);
     if (!message) return refuse("malformed");
     const arrival = this.#guard.accept(header, header.type === TYPE.beat);
@@ -196,6 +250,23 @@ export class HeartbeatCodec {
     return this.#cache.repeatedBy(bytes.subarray(0, bytes.length - MAC_BYTES));
   }
 
+  /** Both bodies are the cluster, the ID of the challenged host, and the number. */
+  #shakeHands(header: Header, signed: Uint8Array, wallMs: number): HeartbeatVerdict {
+    const input = new Reader(signed, HEADER_BYTES);
+    const [, hostId, nonce] = [input.text(), input.u8(), input.digest()];
+    if (!input.endedExactly()) return refuse("malformed");
+    if (header.type === TYPE.response) this.#clocks.recordResponse(header, nonce, wallMs);
+    else if (this.#self?.hostId === hostId && this.#clocks.mayRespond(header.hostId, wallMs)) {
+      const from = { type: TYPE.response, hostId, incarnation: this.#self.incarnation, seq: 0 };
+      return {
+        ok: false,
+        reason: "handshake",
+        reply: this.#sign(from, signed.subarray(HEADER_BYTES), wallMs),
+      };
+    }
+    return { ok: false, reason: "handshake" };
+  }
+
   #readBody(header: Header, signed: Uint8Array, reader: number): WlbsMessage | null {
     const { hostId, incarnation, seq } = header;
     const sender = { hostId, incarnation, seq };
@@ -204,6 +275,7 @@ export class HeartbeatCodec {
     if (header.type === TYPE.table) return readTable(body, sender);
     if (header.type === TYPE.layout) return readLayout(body, sender);
     if (header.type === TYPE.drains) return readDrains(body, sender);
+    if (header.type === TYPE.holdings) return readHoldings(body, sender);
     return header.type === TYPE.exceptions ? readExceptions(body, sender) : null;
   }
 }

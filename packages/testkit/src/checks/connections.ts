@@ -32,9 +32,13 @@ export class DropChecker {
     this.#ports.delete(`${node} ${port}`);
   }
 
+  isPermitted(node: string, flow: Flow): boolean {
+    return this.#everything.has(node) || this.#ports.has(`${node} ${flow.port}`);
+  }
+
   /** Returns null if the admin asked for this connection to be dropped. */
   whyWrong(node: string, flow: Flow): string | null {
-    if (this.#everything.has(node) || this.#ports.has(`${node} ${flow.port}`)) {
+    if (this.isPermitted(node, flow)) {
       this.permittedDrops += 1;
       return null;
     }

@@ -18,6 +18,8 @@ export type CheckName =
   | "moves"
   /** (g) A connection stays on its host until it closes. */
   | "connections"
+  /** A connection is reset once no host has it, and never before. */
+  | "resets"
   /** (h) Epochs and history agree. */
   | "history"
   /** Commands return the codes documented in docs/guides/run-a-cluster.md. */

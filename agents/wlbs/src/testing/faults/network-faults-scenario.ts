@@ -199,9 +199,13 @@ await section("wrong clock", async () => {
   await killAgent(third);
   await until("two hosts", () => isConverged([first, second], 2));
   await startAgent(third, { skewMs: 3_600_000 });
-  const findings = await Promise.all([first, third].map((host) => waitForProblem(host, "clock-skew")));
-  await third.agent.ask({ verb: "strain", how: { skewMs: 0 } });
-  return { findings, wholeMs: await timed("one cluster", isBalanced) };
+  await until("one cluster", isBalanced);
+  await killAgent(first);
+  await startAgent(first, { skewMs: -3_600_000 });
+  await until("one cluster again", isBalanced);
+  // The second host still remembers the earlier split.
+  const wasSplit = [first, third].some((host) => findProblem(host, "two-coordinators"));
+  return { isSaid: wasSplit || hosts.some((host) => findProblem(host, "clock-skew")) };
 });
 
 await section("after", async () => {

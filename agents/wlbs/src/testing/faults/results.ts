@@ -101,7 +101,7 @@ export interface NetworkFaultResults {
   "port closed on one": FirewallResult;
   "starts behind a firewall": { wasAlone: boolean; held: CheckResult };
   "clock jumps": { stale: number[]; isSaid: boolean; takers: AcceptCounts };
-  "wrong clock": { findings: ReportedProblem[] };
+  "wrong clock": { isSaid: boolean };
   after: { takers: AcceptCounts };
   answers: { connections: number; twice: number; refused: number };
 }

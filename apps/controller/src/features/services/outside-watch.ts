@@ -144,7 +144,11 @@ export class OutsideWatch {
     // The connections may have gone to other hosts than intended.
     if (this.#tableOf(watched) !== table) return;
     const before = JSON.stringify(checker.evidence);
-    checker.end(round, { now: clock.nowMs(), results, servedAt: (node) => this.#servedAt(target, node) });
+    checker.end(round, {
+      now: clock.nowMs(),
+      results,
+      servedAt: (node, family) => this.#servedAt(target, node, family),
+    });
     if (JSON.stringify(checker.evidence) !== before) this.onChange.emit(target.service);
     if (checker.dueAt <= clock.nowMs()) this.#startSoon();
   }
@@ -157,11 +161,12 @@ export class OutsideWatch {
     return status.wlbs.tables[view?.table ?? -1] ?? null;
   }
 
-  #servedAt({ front }: OutsideTarget, node: string): number {
+  #servedAt({ front }: OutsideTarget, node: string, family?: "ipv4" | "ipv6"): number {
     this.#options.live.parseMetrics([node]);
     const { status, statusAt } = this.#options.live.get(node) ?? {};
     const rules = status?.service === "wlbs" ? status.wlbs.rules : [];
     const view = rules.find(({ name }) => name === front?.rule.name);
-    return view?.servedMsAgo === undefined || !statusAt ? 0 : statusAt - view.servedMsAgo;
+    const agoMs = family ? view?.servedMsAgoBy?.[family] : view?.servedMsAgo;
+    return agoMs === undefined || !statusAt ? 0 : statusAt - agoMs;
   }
 }

@@ -1,6 +1,8 @@
 /** How the hosts' evidence about real clients changes a port rule's state. */
+import { sampleRule } from "@bulkhead/core/wlbs/testing/sample";
 import { describe, expect, it } from "vitest";
-import { cluster, type Host } from "./testing/monitor-rig.ts";
+import { ruleView } from "../../testing/statuses.ts";
+import { cluster, type Host, webPolicy } from "./testing/monitor-rig.ts";
 
 describe("a port rule's real clients", () => {
   const serving = { servedMsAgo: 100 };
@@ -23,5 +25,35 @@ describe("a port rule's real clients", () => {
     const { run, service } = cluster();
     run(5, ...hosts);
     expect(service()).toMatchObject({ state, cause });
+  });
+});
+
+describe("a unit that fails the probe of one rule on one host", () => {
+  const probeOf = (check: object) =>
+    ({ check, periodMs: 1000, timeoutMs: 500, rise: 2, fall: 3, whenAllFail: "serve" }) as never;
+  const [tcp, http] = [probeOf({ kind: "tcp", port: 443 }), probeOf({ kind: "http", port: 443 })];
+
+  it.each([
+    ["unknown", "nginx.service", null],
+    ["unknown", "nginx.service", tcp],
+    ["up", "nginx.service", http],
+    ["up", "postfix.service", null],
+  ])("makes another rule %s, with the unit %s and the probe %j", (state, unit, probe) => {
+    const { run, service, deploy } = cluster();
+    const plain = sampleRule(2, { name: "http", unit: "nginx.service", probe: tcp });
+    deploy(webPolicy(plain, sampleRule(2, { name: "https", startPort: 443, endPort: 443, unit, probe })));
+    const other = ruleView({
+      name: "https",
+      ownedCount: 2048,
+      health: probe ? "healthy" : "none",
+      listener: "listening",
+    });
+    const host = (view: object) => ({ host: { rules: [ruleView({ name: "http", ...view }), other] } });
+    run(5, host({ health: "healthy", ownedCount: 4096 }), host({ health: "failing", ownedCount: 0 }));
+    expect(service()).toMatchObject({ name: "https", state });
+    if (state !== "up")
+      expect(service()?.reason).toBe(
+        "50 % of new clients may fail (web-2: nginx.service fails the health check of web/http)",
+      );
   });
 });

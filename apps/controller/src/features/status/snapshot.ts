@@ -33,6 +33,7 @@ import { withServiceProblems } from "./service-problems.ts";
 import { withMaintenanceWindows } from "./under-maintenance.ts";
 import { wlbsViolations } from "./violations.ts";
 import { findViolations, type ObservedNode, wallProblem } from "./wall-check.ts";
+import { clockProblems } from "./wlbs/clocks.ts";
 import { type WlbsView, wlbsView } from "./wlbs/view.ts";
 
 export interface SnapshotOptions {
@@ -173,6 +174,7 @@ export class SnapshotBuilder {
           withServiceProblems(ofPlaces, services, now),
         ) ?? ofPlaces),
         ...(failures.guard("list the problems of nodes", () => nodeProblems(fleet)) ?? []),
+        ...fleet.wlbs.flatMap((cluster) => clockProblems(cluster, live)),
         ...breaches.map(wallProblem),
         ...otherProblems(),
       ],

@@ -165,7 +165,8 @@ export const findingCodes = {
     title: "The hosts' clocks differ by more than 30 s",
     severity: "error",
     impact: splitImpact,
-    causes: "A host has no working time synchronization.",
+    causes:
+      "A host has no working time synchronization, and one of the two agents is of version 0.5 or older.",
     fix: "Synchronize the clocks with NTP (chrony or systemd-timesyncd).",
   },
   "foreign-cluster": {

@@ -262,7 +262,8 @@ export const pairCodes = {
   "clock-wrong": {
     title: "A node's clock is wrong",
     severity: "warn",
-    impact: "Failbacks may happen outside their window, and the failover history shows wrong times.",
+    impact:
+      "The node's history and logs show wrong times. In a pair, failbacks may happen outside their window.",
     causes: "The node or the controller has no working time synchronization.",
     fix: "Synchronize the clock with NTP (chrony or systemd-timesyncd).",
   },

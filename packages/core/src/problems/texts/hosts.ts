@@ -98,9 +98,12 @@ export const hostTexts = {
     message: `${effect(rule)} its health probe has no result yet.`,
     fix: "Wait for the first result, which takes at most the probe's period plus its timeout.",
   }),
-  "probe-fails": ({ unit, ...rule }: OfRule & { unit: string | null }) => ({
-    message: `${effect(rule)} ${unit ? `${unit} fails its health check` : "its health probe is failing"}.`,
-    fix: `Repair the service on ${rule.node}. The host takes clients again as soon as the probe passes.`,
+  "probe-fails": ({ unit, holdMs = 0, ...rule }: OfRule & { unit: string | null; holdMs?: number }) => ({
+    message:
+      holdMs > 0
+        ? `${effect(rule)} ${unit ?? "its health probe"} keeps failing and recovering. While healthier hosts exist, it must pass for ${holdMs / 1000} s before it returns.`
+        : `${effect(rule)} ${unit ? `${unit} fails its health check` : "its health probe is failing"}.`,
+    fix: `Repair the service on ${rule.node}.${holdMs > 0 ? "" : " The host takes clients again as soon as the probe passes."}`,
     ...(unit && unitFix(rule.cluster, unit, [rule.node])),
   }),
 };

@@ -78,8 +78,8 @@ export const pairTexts = {
     fix: `Check the cables, NICs and switches of network ${name}.`,
   }),
   "links-pending": ({ text }: { text: string }) => ({ message: withPeriod(text), fix: pendingLinksFix }),
-  "clock-wrong": ({ node, aheadMs }: OfNode & { aheadMs: number }) => ({
-    message: `The clock of ${node} is ${clockSkewText(aheadMs)} the controller's, so its history and failback windows use the wrong time.`,
+  "clock-wrong": ({ node, aheadMs, isHost }: OfNode & { aheadMs: number; isHost?: true }) => ({
+    message: `The clock of ${node} is ${clockSkewText(aheadMs)} the controller's, so its history and ${isHost ? "logs" : "failback windows"} use the wrong time.`,
     fix: clockSkewFix,
   }),
   "cib-copies-differ": ({ newer, older }: { newer: string; older: string }) => ({

@@ -3,7 +3,7 @@
  * wide, so the port is zero-padded to a full word.
  */
 import { canonicalAddress, parseIpv4, parseIpv6 } from "../../fleet/index.ts";
-import { type Affinity, BUCKET_COUNT } from "../types.ts";
+import { type Affinity, BUCKET_COUNT, type PlaneRule } from "../types.ts";
 import { jhash, reciprocalScale } from "./jhash.ts";
 
 /** The source of a packet: an IPv4 or IPv6 address, and a port (0-65535). */
@@ -38,6 +38,21 @@ function hashedBytes(affinity: Affinity, client: Client): number[] {
  */
 export function bucketOf(affinity: Affinity, client: Client, seed: number): number {
   return reciprocalScale(jhash(Uint8Array.from(hashedBytes(affinity, client)), seed), BUCKET_COUNT);
+}
+
+/** Two connections with the same key are rare, and at worst one of them is not reset. */
+export const KEY_COUNT = 2 ** 30;
+
+type KeyedRule = Pick<PlaneRule, "affinity" | "keepsClients"> | null;
+
+/** A client that stays on its host opens new connections there, so one key covers them all. */
+export function keyAffinity(rule: KeyedRule): Affinity {
+  return rule?.keepsClients ? rule.affinity : "none";
+}
+
+/** The number by which hosts tell each other of a connection. `rule` is null for traffic that matches none. */
+export function connectionKey(rule: KeyedRule, client: Client, seed: number): number {
+  return reciprocalScale(jhash(Uint8Array.from(hashedBytes(keyAffinity(rule), client)), seed), KEY_COUNT);
 }
 
 /** A client's affinity key: its canonical address or, with `network` affinity, its network address. */

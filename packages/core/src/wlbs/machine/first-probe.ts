@@ -5,12 +5,14 @@
 import { isSameJson } from "../../fleet/index.ts";
 import { probesOf } from "../../probes/index.ts";
 import { isReady } from "../membership/own-heartbeat.ts";
+import { forgetRelapses } from "../membership/relapses.ts";
 import { isProbed } from "../policy.ts";
 import { type Draft, hasShare, type WlbsState } from "../state/state.ts";
 import type { PortRule } from "../types.ts";
 
 function forgetVerdict({ seen }: WlbsState, { name }: PortRule): void {
   seen.health = new Map([...seen.health].filter(([rule]) => rule !== name));
+  seen.relapses = new Map([...seen.relapses].filter(([rule]) => rule !== name));
 }
 
 /** A failing probe stays failing until it has passed. */
@@ -22,6 +24,7 @@ function awaitVerdict(s: WlbsState, rule: PortRule): void {
 
 /** On start, discard old results: they may predate the maintenance that the host was stopped for. */
 export function awaitAllProbes(s: WlbsState): void {
+  forgetRelapses(s);
   for (const rule of s.policies.newest?.policy.rules.filter(isProbed) ?? []) awaitVerdict(s, rule);
 }
 
@@ -38,6 +41,7 @@ export function awaitNewProbes(s: WlbsState, before: readonly PortRule[]): void 
     const old = before.find(({ name }) => name === rule.name);
     const oldProbes = old && isProbed(old) ? probesOf(old) : null;
     if (!oldProbes) forgetVerdict(s, rule);
+    if (!isSameJson(oldProbes, probesOf(rule))) forgetRelapses(s);
     if (!isSameJson(oldProbes, probesOf(rule)) && !hasShare(s, rule)) awaitVerdict(s, rule);
   }
 }

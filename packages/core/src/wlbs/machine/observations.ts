@@ -1,18 +1,30 @@
 /** Handles events that only report observations: probe results, link state, other machines on the segment, and dropped heartbeats. */
 
 import { livePeers } from "../membership/peer-tracking.ts";
+import { endedHolds, withRelapses } from "../membership/relapses.ts";
 import type { WlbsEvent } from "../state/events.ts";
+import type { ProbeResult } from "../state/observations.ts";
 import type { Draft } from "../state/state.ts";
 
 const MINUTE_MS = 60_000;
 
 /** Records a probe result. The first result, and every change to or from failing, triggers a new epoch. */
 export function recordHealth(draft: Draft, event: WlbsEvent & { kind: "health" }): void {
+  const { rule, health, text, unasked = null, isOnTrial = false, failure } = event;
+  useResult(draft, rule, { health, text, unasked, isOnTrial, failure });
+}
+
+export function endHolds(draft: Draft): void {
+  for (const [rule, result] of endedHolds(draft.s, draft.now)) useResult(draft, rule, result);
+}
+
+function useResult(draft: Draft, rule: string, latest: ProbeResult): void {
   const { s } = draft;
   const { seen } = s;
-  const { rule, health, text, unasked = null, isOnTrial = false, failure } = event;
+  const result = withRelapses(draft, rule, latest);
+  const { health, unasked } = result;
   const wasFailing = seen.health.get(rule)?.health === "failing";
-  seen.health = new Map(seen.health).set(rule, { health, text, unasked, isOnTrial, failure });
+  seen.health = new Map(seen.health).set(rule, result);
   // A probe that cannot run does not mean that the service has failed. The host serves, and reports a problem.
   const isFirst = seen.unproven.has(rule) && (health !== "unknown" || unasked !== null);
   if (isFirst) seen.unproven = new Map([...seen.unproven].filter(([name]) => name !== rule));

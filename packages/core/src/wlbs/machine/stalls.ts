@@ -1,5 +1,6 @@
 /** Handles a stall of the agent or a jump of the clock. The state machine cannot distinguish the two. */
 import { leaveEpoch } from "../convergence/follower.ts";
+import { forgetHoldings } from "../plane/holders.ts";
 import { type Draft, timing, type WlbsState } from "../state/state.ts";
 
 /**
@@ -48,6 +49,7 @@ function resetAfterStall(draft: Draft, sleptMs: number): void {
   notices.drains = new Map();
   notices.exceptions = new Map();
   notices.exceptionClients = new Map();
+  forgetHoldings(s);
 }
 
 /**

@@ -20,6 +20,7 @@ import { removeVoter } from "../membership/majority.ts";
 import { emitHeartbeat, isListening } from "../membership/own-heartbeat.ts";
 import { forgetSilent, recordArrival, recordHeartbeat } from "../membership/peer-tracking.ts";
 import { isIdle } from "../membership/phases.ts";
+import { forgetRelapses } from "../membership/relapses.ts";
 import {
   announce,
   announceSessions,
@@ -28,8 +29,11 @@ import {
   receiveExceptions,
 } from "../plane/announce.ts";
 import { countConnections } from "../plane/drain.ts";
+import { callRoll, receiveHoldings, recordPresent } from "../plane/holders.ts";
+import { announceHoldings } from "../plane/holdings.ts";
 import { renewLease } from "../plane/lease.ts";
 import { installed, refresh } from "../plane/plane.ts";
+import { refreshResets } from "../plane/resets.ts";
 import { requestSessionCount } from "../plane/sessions.ts";
 import { rememberClients, updateForeignClients } from "../plane/sticky.ts";
 import { whyNoLink } from "../query/cause.ts";
@@ -50,6 +54,7 @@ import {
 import { command, finishDrain, persistVoters } from "./commands.ts";
 import { requestProbes } from "./first-probe.ts";
 import {
+  endHolds,
   recordBlocked,
   recordHealth,
   recordLink,
@@ -125,6 +130,8 @@ function handleEvent(draft: Draft, event: WlbsEvent): void {
       return;
     case "health":
       return recordHealth(draft, event);
+    case "repaired":
+      return forgetRelapses(draft.s);
     case "sticky":
       return rememberClients(draft, event.rules);
     case "link":
@@ -139,6 +146,8 @@ function handleEvent(draft: Draft, event: WlbsEvent): void {
       return recordBlocked(draft, event);
     case "unheard":
       return recordUnheard(draft, event);
+    case "present":
+      return recordPresent(draft, event.address);
     case "announce":
       draft.s.intent.isQuiet = event.isQuiet;
       draft.s.intent.announcement += 1;
@@ -150,10 +159,11 @@ function handleEvent(draft: Draft, event: WlbsEvent): void {
 
 /** Accepts only messages from other hosts of our cluster, and only while this host participates. */
 function isOurs(s: WlbsState, message: Envelope): boolean {
-  const { stage } = s.standing;
-  if (stage === "stopped" || stage === "leaving") return false;
-  return message.cluster === s.policies.newest?.policy.cluster && !isSelf(s, message);
+  return isTakingPart(s) && message.cluster === s.policies.newest?.policy.cluster && !isSelf(s, message);
 }
+
+const isTakingPart = ({ standing }: WlbsState): boolean =>
+  standing.stage !== "stopped" && standing.stage !== "leaving";
 
 /** Acts on the updated state. */
 function advance(draft: Draft): void {
@@ -185,6 +195,7 @@ function handleMessage(draft: Draft, { message, heardAt }: ReceivedMessage): voi
   recordArrival(draft, message, heardAt);
   if (message.kind === "drains") return receiveDrains(draft, message);
   if (message.kind === "exceptions") return receiveExceptions(draft, message);
+  if (message.kind === "holdings") return receiveHoldings(draft, message);
   collectPiece(draft, message);
   draft.needsReevaluation = true;
 }
@@ -208,6 +219,7 @@ function reevaluate(draft: Draft): void {
   checkKernel(draft);
   checkLink(draft);
   if (standing.stage === "leaving") return finishLeaving(draft);
+  endHolds(draft);
   followNewest(draft);
   handleDeafness(draft);
   enforceMajority(draft);
@@ -224,7 +236,9 @@ function reevaluate(draft: Draft): void {
   progress(draft);
   finishDrain(draft);
   updateForeignClients(draft, false);
+  refreshResets(draft);
   refresh(draft);
+  if (isTakingPart(s) && !isListening(s, draft.now)) announceHoldings(draft);
   requestProbes(draft);
   requestSessionCount(draft);
   announceSessions(draft);
@@ -281,6 +295,7 @@ function sendHeartbeatIfDue(draft: Draft): void {
   emitHeartbeat(draft);
   sendSignal(draft);
   announce(draft, false);
+  if (isTakingPart(s)) callRoll(draft);
 }
 
 /** Tracks when the visible state and its problems last changed, and logs state changes. */

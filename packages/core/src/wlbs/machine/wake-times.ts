@@ -24,14 +24,15 @@ export function nextWakeTimes(s: WlbsState, after: number, heard: HeardSince = n
   return { deadlineAt, dueAt: Number.isFinite(at) ? at : null };
 }
 
-/** The earliest time at which a peer will count as silent or lost if it sends nothing more. */
+/** The earliest time at which a peer will count as silent, lost or gone if it sends nothing more. */
 function silenceAfter(s: WlbsState, after: number, heard: HeardSince): number {
-  const { detectMs, silenceMs } = timing(s);
+  const { detectMs, goneMs, silenceMs } = timing(s);
   let next = Number.POSITIVE_INFINITY;
   for (const [key, peer] of s.others.peers) {
     const heardAt = Math.max(peer.heardAt, heard.get(key) ?? Number.NEGATIVE_INFINITY);
     const silentAt = heardAt + silenceMs;
-    const at = silentAt > after ? silentAt : heardAt + detectMs;
+    const lostAt = heardAt + detectMs;
+    const at = silentAt > after ? silentAt : lostAt > after ? lostAt : heardAt + goneMs;
     if (at > after && at < next) next = at;
   }
   return next;

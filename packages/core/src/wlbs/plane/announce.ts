@@ -7,10 +7,18 @@
 import { hasExceptions } from "../policy.ts";
 import type { Announced, DrainsPage, ExceptionsPage } from "../state/clients.ts";
 import { isSettled } from "../state/kernel.ts";
-import { type Drains, type Envelope, type Exceptions, PAGE_CLIENTS, type Page } from "../state/messages.ts";
+import {
+  type Drains,
+  type Envelope,
+  type Exceptions,
+  type Holdings,
+  PAGE_CLIENTS,
+  type Page,
+} from "../state/messages.ts";
 import { type Draft, memberKey, self, type WlbsState } from "../state/state.ts";
+import { bitmapOf } from "../table/bitmaps.ts";
 import type { Marks } from "../table/marks.ts";
-import { drainingBitmap } from "./compose.ts";
+import { MARK } from "../types.ts";
 import { sessionClients } from "./sessions.ts";
 import { exceptionsOf, limitExceptions, stickyPolicy } from "./sticky.ts";
 
@@ -26,7 +34,10 @@ function drainsPages(s: WlbsState): DrainsPage[] {
     if (!marks || marks.draining === 0) continue;
     groups.set(marks, ((groups.get(marks) ?? 0) | (1 << slot)) >>> 0);
   }
-  const pages = [...groups].map(([marks, slots]) => ({ slots, bitmap: drainingBitmap(marks) }));
+  const pages = [...groups].map(([marks, slots]) => ({
+    slots,
+    bitmap: bitmapOf(marks.marks, MARK.draining),
+  }));
   return pages.length === 0 ? [{ slots: 0, bitmap: new Uint8Array(0) }] : pages;
 }
 
@@ -41,7 +52,7 @@ function exceptionsPages(bySlot: readonly string[][]): ExceptionsPage[] {
 }
 
 /** Numbers the pages of one version. */
-function paginate<Content>(
+export function paginate<Content>(
   pages: readonly Content[],
   { slots, version }: { slots: string; version: number },
 ): (Page & Content)[] {
@@ -113,10 +124,20 @@ export function announce(draft: Draft, atOnce: boolean): void {
   const again = isAwaited || now - notices.announced.at >= ANNOUNCE_PERIOD_MS;
   if (!again && !atOnce) return;
   if (again) notices.announced = { ...notices.announced, at: now };
-  const { cluster } = s.policies.active.policy;
-  for (const content of [...drainsToSend(draft, again), ...exceptionsToSend(draft, again)]) {
+  sendPages(draft, s.policies.active.policy.cluster, [
+    ...drainsToSend(draft, again),
+    ...exceptionsToSend(draft, again),
+  ]);
+}
+
+export function sendPages(
+  { s, effects }: Draft,
+  cluster: string,
+  pages: readonly (Unsent<Drains> | Unsent<Exceptions> | Unsent<Holdings>)[],
+): void {
+  for (const content of pages) {
     s.beats.seq += 1;
-    draft.effects.push({ kind: "send", message: { ...content, cluster, ...self(s), seq: s.beats.seq } });
+    effects.push({ kind: "send", message: { ...content, cluster, ...self(s), seq: s.beats.seq } });
   }
 }
 
@@ -130,7 +151,7 @@ export function announceSessions(draft: Draft): void {
 }
 
 /** Stores a page. A version takes effect once all its pages have arrived. */
-function storePage<Content>(
+export function storePage<Content>(
   known: Announced<Content> | undefined,
   page: Page,
   content: Content,

@@ -2,8 +2,9 @@
 
 import { inSubnet, isIpv4 } from "../../fleet/index.ts";
 import { hasUnicastHeartbeats } from "../fields.ts";
-import { forwardsLocal, isSticky, keepsSessions, planeRuleBase } from "../policy.ts";
+import { forwardsLocal, hasExceptions, isSticky, keepsSessions, planeRuleBase } from "../policy.ts";
 import { interfaceName, timing, type WlbsState } from "../state/state.ts";
+import { bitmapOf, bucketsIn, union } from "../table/bitmaps.ts";
 import type { OwnerTable } from "../table/distribution.ts";
 import { ALL_FOREIGN, type Marks } from "../table/marks.ts";
 import {
@@ -65,15 +66,9 @@ function drainersOf(s: WlbsState, slots: readonly number[]): PlaneTable["drainer
     .flatMap(([key, { whole }]) => {
       const hostId = s.others.peers.get(key)?.beat.hostId;
       if (hostId === undefined || !whole || whole.slotsDigest !== s.policies.active?.slots) return [];
-      const buckets = new Set<number>();
-      for (const page of whole.pages) {
-        if ((page.slots & mask) === 0) continue;
-        page.bitmap.forEach((byte, i) => {
-          for (let bit = 0; bit < 8; bit += 1) if (byte & (1 << bit)) buckets.add(8 * i + bit);
-        });
-      }
-      const sorted = [...buckets].sort((a, b) => a - b);
-      return sorted.length === 0 ? [] : [{ hostId, buckets: sorted }];
+      const pages = whole.pages.filter((page) => (page.slots & mask) !== 0);
+      const buckets = bucketsIn(union(pages.map(({ bitmap }) => bitmap)));
+      return buckets.length === 0 ? [] : [{ hostId, buckets }];
     })
     .sort((a, b) => a.hostId - b.hostId);
 }
@@ -109,6 +104,20 @@ function unruledOf(s: WlbsState): DataPlane["unruled"] {
   return s.standing.stage === "stopped" || s.standing.stage === "leaving" ? "foreign" : "draining";
 }
 
+function sparedOf(
+  { holdings }: WlbsState,
+  { marks, slots }: TableGroup,
+  rules: PortRule[],
+): Pick<PlaneTable, "spared"> {
+  if (!holdings.spared) return {};
+  const bitmaps = slots.flatMap((slot) => holdings.spared?.bySlot[slot] ?? []);
+  // A client that stays here is accepted in another host's bucket, where it can have connections too.
+  if (rules.some((rule, slot) => slots.includes(slot) && hasExceptions(rule)))
+    bitmaps.push(bitmapOf(marks.marks, MARK.draining));
+  const spared = bucketsIn(union(bitmaps));
+  return spared.length > 0 ? { spared } : {};
+}
+
 function outsideVipsOf({ vips }: WlbsPolicy, me: ClusterHost): Pick<DataPlane, "outsideVips"> {
   const subnet = { address: me.dedicatedIp, prefixLength: me.prefixLength };
   const outsideVips = vips.filter(({ address }) => isIpv4(address) && !inSubnet(address, subnet));
@@ -125,7 +134,8 @@ export function extrasOf(s: WlbsState): string {
   const peers = isFront(s) || s.policies.active?.policy.rules.some(forwardsLocal) ? peersOf(s) : [];
   const place = [interfaceName(s), s.seen.link?.index, s.seen.link?.filteredPorts];
   const answers = [answersEcho(s), s.intent.isQuiet, s.intent.announcement];
-  return JSON.stringify([place, answers, peers, keeping, s.notices.elsewhere.version, drains]);
+  const versions = [s.notices.elsewhere.version, s.holdings.version];
+  return JSON.stringify([place, answers, peers, keeping, versions, drains]);
 }
 
 export function planeOf(
@@ -133,6 +143,7 @@ export function planeOf(
   options: { active: WlbsPolicy; me: ClusterHost; now: number },
 ): DataPlane {
   const { active, me, now } = options;
+  const { spared } = s.holdings;
   const groups = groupSlots(s);
   const tableOf = (slot: number): number | null => {
     const index = groups.findIndex(({ slots }) => slots.includes(slot));
@@ -156,12 +167,14 @@ export function planeOf(
       sticky: stickyOf(s, rule, slot),
       ...sessionsOf(s, rule, slot),
     })),
-    tables: groups.map(({ marks, owners, slots }) => ({
-      marks: marks.marks,
-      owners: owners?.owners ?? null,
-      drainers: isFront(s) ? drainersOf(s, slots) : [],
+    tables: groups.map((group) => ({
+      marks: group.marks.marks,
+      owners: group.owners?.owners ?? null,
+      drainers: isFront(s) ? drainersOf(s, group.slots) : [],
+      ...sparedOf(s, group, active.rules),
     })),
     unruled: unruledOf(s),
+    ...(spared && { resets: { sparedKeys: spared.keys, unruled: !spared.unruled } }),
     answersEcho: answersEcho(s),
     isFront: isFront(s),
     peers: peersOf(s),
@@ -180,14 +193,4 @@ export function planeOf(
     leaseMs: Math.max(0, s.kernel.leaseUntil - now),
     longestLeaseMs: timing(s).leaseMs,
   };
-}
-
-/** A bitmap of the draining buckets, lowest bit first. Empty if there are none. */
-export function drainingBitmap({ marks, draining }: Marks): Uint8Array {
-  const bitmap = new Uint8Array(draining === 0 ? 0 : marks.length / 8);
-  for (let bucket = 0; draining > 0 && bucket < marks.length; bucket += 1) {
-    if (marks[bucket] !== MARK.draining) continue;
-    bitmap[bucket >> 3] = (bitmap[bucket >> 3] ?? 0) | (1 << (bucket & 7));
-  }
-  return bitmap;
 }

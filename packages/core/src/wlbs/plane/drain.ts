@@ -7,6 +7,7 @@ import type { WlbsEvent } from "../state/events.ts";
 import { isSettled } from "../state/kernel.ts";
 import type { Draft, WlbsState } from "../state/state.ts";
 import { sampleSpanMs } from "./drain-estimate.ts";
+import { listConnections } from "./holdings.ts";
 import { install, trimDraining } from "./plane.ts";
 import { countSessions } from "./sessions.ts";
 import { keepsSticky } from "./sticky.ts";
@@ -51,6 +52,7 @@ export function countConnections(draft: Draft, event: Count): void {
   if (s.clients.sessionsVersion !== sessionsVersion) install(draft);
   if (now < kernel.drainingSince + HANDSHAKE_MS) return;
   s.clients.open = { at: now, count: event.open };
+  if (isSettled(s)) listConnections(draft, event.kept);
   const atRest = standing.stage === "member" ? standing.phase === "applied" : standing.stage === "joining";
   const hasDraining = kernel.slots.some((marks) => (marks?.draining ?? 0) > 0);
   if (!hasDraining || !atRest || !isSettled(s) || now < kernel.trimmedAt + TRIM_PERIOD_MS) return;

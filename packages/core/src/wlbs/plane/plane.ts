@@ -28,6 +28,7 @@ function setSlots(draft: Draft, slots: (Marks | null)[], isDefaultHost: boolean)
   const hasHandedOver = kernel.isDefaultHost && !isDefaultHost;
   if (hasHandedOver || slots.some((marks, i) => hasNewDraining(marks, kernel.slots[i] ?? null))) {
     kernel.drainingSince = Number.POSITIVE_INFINITY;
+    kernel.releases += 1;
   }
   kernel.slots = slots;
   kernel.isDefaultHost = isDefaultHost;
@@ -65,6 +66,7 @@ export function usePolicy(draft: Draft, held: StoredPolicy): void {
     policies.formerMacs = new Map(policies.formerMacs).set(mac, draft.now);
   policies.active = held;
   kernel.drainingSince = Number.POSITIVE_INFINITY;
+  kernel.releases += 1;
   kernel.owners = null;
   kernel.taken = null;
   kernel.dirty = true;

@@ -2,9 +2,10 @@
  * Groups this host's connections by port rule and bucket, so that drains know what to wait for.
  */
 import type { Connection } from "../data-plane-backend.ts";
-import { bucketOf, clientOf } from "../hash/bucket.ts";
+import { bucketOf, type Client, clientOf, connectionKey } from "../hash/bucket.ts";
 import { keepsSessions } from "../policy.ts";
 import type { RuleConnections } from "../state/events.ts";
+import { LISTED_MAX } from "../state/holdings.ts";
 import { type DataPlane, MARK, type PlaneRule } from "../types.ts";
 import { ruleFor } from "./match.ts";
 
@@ -13,21 +14,24 @@ export interface ConnectionClassifier {
   generation: number;
   /** Canonical addresses. */
   vips: string[];
-  /** `marks` is set only for rules that keep sessions. */
+  /** `marks` is null for a blocked rule. */
   rules: (Omit<PlaneRule, "sticky" | "sessions"> & { marks: Uint8Array | null })[];
   hashSeed: number;
+  isDefaultHost: boolean;
 }
 
 /** Omits the sticky and session clients, which can number in the thousands. */
-export function classifierOf({ generation, vips, rules, tables, hashSeed }: DataPlane): ConnectionClassifier {
+export function classifierOf(plane: DataPlane): ConnectionClassifier {
+  const { generation, vips, rules, tables, hashSeed } = plane;
   return {
     generation,
     vips: vips.map(({ address }) => address),
     rules: rules.map(({ sticky: _sticky, sessions: _sessions, ...rule }) => ({
       ...rule,
-      marks: keepsSessions(rule) ? (tables[rule.table ?? -1]?.marks ?? null) : null,
+      marks: tables[rule.table ?? -1]?.marks ?? null,
     })),
     hashSeed,
+    isDefaultHost: plane.unruled === "owned",
   };
 }
 
@@ -36,10 +40,12 @@ export interface ClassifiedConnections {
   open: number;
   /** One row per rule, in the order of the plane. */
   rules: RuleConnections[];
+  /** The keys of the connections outside this host's own buckets. Absent if there are too many to announce. */
+  kept?: number[];
 }
 
 export function classifyConnections(
-  { rules, hashSeed }: ConnectionClassifier,
+  { rules, hashSeed, isDefaultHost }: ConnectionClassifier,
   connections: readonly Connection[],
 ): ClassifiedConnections {
   const rows = new Map(
@@ -48,20 +54,28 @@ export function classifyConnections(
       { open: 0, buckets: new Set<number>(), moved: [] as NonNullable<RuleConnections["moved"]> },
     ]),
   );
+  const kept = new Set<number>();
+  const keep = (rule: ConnectionClassifier["rules"][number] | null, client: Client): void => {
+    if (kept.size <= LISTED_MAX) kept.add(connectionKey(rule, client, hashSeed));
+  };
   for (const { vip, localPort, address, port } of connections) {
     const match = ruleFor(rules, { protocol: "tcp", vip, port: localPort });
     const row = match && rows.get(match.rule.name);
+    if (!match && !isDefaultHost) keep(null, { address, port });
     if (!match || !row) continue;
     const bucket = bucketOf(match.affinity, { address, port }, hashSeed);
     row.open += 1;
     row.buckets.add(bucket);
-    if (match.rule.marks && match.rule.marks[bucket] !== MARK.owned) {
+    if (!match.rule.marks || match.rule.marks[bucket] === MARK.owned) continue;
+    keep(match.rule, { address, port });
+    if (keepsSessions(match.rule)) {
       const id = `${address} ${port} ${vip} ${localPort}`;
       row.moved.push({ client: clientOf(match.affinity, address), bucket, id });
     }
   }
   return {
     open: connections.length,
+    ...(kept.size <= LISTED_MAX && { kept: [...kept] }),
     rules: [...rows].map(([name, { open, buckets, moved }]) => ({
       name,
       open,

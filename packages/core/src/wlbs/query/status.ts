@@ -7,6 +7,7 @@ import { arrivalStats } from "../membership/arrivals.ts";
 import { epochText } from "../membership/epoch.ts";
 import { failbackAt } from "../membership/failback.ts";
 import { hearsUs, livePeers } from "../membership/peer-tracking.ts";
+import { holdMsOf } from "../membership/relapses.ts";
 import { drainEstimate } from "../plane/drain-estimate.ts";
 import { lingering, stickyPolicy } from "../plane/sticky.ts";
 import { addressesOf, trafficKey } from "../rule-traffic.ts";
@@ -103,7 +104,7 @@ function shownPolicy(s: WlbsState): WlbsPolicy | undefined {
 function healthOf(
   s: WlbsState,
   { name, probe }: PortRule,
-): Pick<RuleView, "health" | "healthText" | "failure"> {
+): Pick<RuleView, "health" | "healthText" | "failure" | "holdMs"> {
   if (probe === null) return { health: "none", healthText: null };
   const verdict = s.seen.health.get(name);
   // The last pass of a probe that can no longer run says nothing about the present.
@@ -113,6 +114,7 @@ function healthOf(
     health: verdict?.health ?? "unknown",
     healthText: verdict?.text ?? null,
     ...(verdict?.failure && { failure: verdict.failure }),
+    ...(verdict?.health === "failing" && holdMsOf(s, name) > 0 && { holdMs: holdMsOf(s, name) }),
   };
 }
 

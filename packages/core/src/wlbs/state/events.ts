@@ -111,6 +111,8 @@ export type WlbsEvent =
       now: number;
       open: number;
       rules: RuleConnections[];
+      /** The keys of those outside its own buckets. Absent if there are too many. */
+      kept?: number[];
     }
   /** The connections could not be counted, so the last count is no longer valid. */
   | { kind: "countFailed"; now: number }
@@ -126,6 +128,8 @@ export type WlbsEvent =
       isOnTrial?: boolean;
       failure?: RuleView["failure"];
     }
+  /** An admin has repaired or restarted a server, so its earlier failures no longer count. */
+  | { kind: "repaired"; now: number }
   /** The sticky clients that the kernel remembers, by rule. Sent every second, and in response to `readSticky`. */
   | { kind: "sticky"; now: number; rules: { name: string; clients: string[] }[] }
   | ({ kind: "link"; now: number } & Link)
@@ -138,6 +142,8 @@ export type WlbsEvent =
   | { kind: "blocked"; now: number; from: BlockedHost[] }
   /** The hosts whose heartbeats reach only the NIC. Sent while no peer is heard, and empty once that is over. */
   | { kind: "unheard"; now: number; from: UnheardHost[] }
+  /** The kernel with this dedicated IP has answered a roll call. */
+  | { kind: "present"; now: number; address: string }
   | { kind: "wake"; now: number };
 
 /** Work for the agent's main thread. `testLink` comes from a peer that has measured a loss. */
@@ -152,6 +158,8 @@ export type WlbsEffect =
   | { kind: "send"; message: WlbsMessage }
   /** Send this unauthenticated signal alongside the heartbeat. */
   | { kind: "say"; word: HeartbeatSignal }
+  /** Ask the kernel with this dedicated IP whether it still has its data plane (`present`). */
+  | { kind: "rollCall"; address: string }
   /** Report the sticky clients (`sticky`) immediately, because other hosts are waiting for them. */
   | { kind: "readSticky" }
   /** Count the connections (`connections`) immediately, because a handover is waiting for them. */

@@ -2,6 +2,7 @@
 
 import { initialAnnouncements, initialClients } from "./clients.ts";
 import { initialClock, initialHeartbeatState } from "./heartbeats.ts";
+import { initialHoldings } from "./holdings.ts";
 import { initialIntent, initialPolicies } from "./identity.ts";
 import { emptyJournal } from "./journal.ts";
 import { initialKernel } from "./kernel.ts";
@@ -30,6 +31,7 @@ export function initialState({ incarnation }: { incarnation: number }): WlbsStat
     kernel: initialKernel(),
     clients: initialClients(),
     notices: initialAnnouncements(),
+    holdings: initialHoldings(),
     seen: initialObservations(),
     journal: emptyJournal(),
   };

@@ -26,6 +26,8 @@ export interface Kernel {
   /** When the kernel last confirmed a newly draining bucket (Infinity if unconfirmed), and when draining buckets were last trimmed. */
   drainingSince: number;
   trimmedAt: number;
+  /** Incremented whenever connections may have ended up outside this host's own buckets. */
+  releases: number;
   /** Why the kernel rejected the last plane, and when to retry. */
   fault: { message: string; retryAt: number; tries: number } | null;
 }
@@ -46,6 +48,7 @@ export function initialKernel(): Kernel {
     leaseUntil: 0,
     drainingSince: 0,
     trimmedAt: 0,
+    releases: 0,
     fault: null,
   };
 }

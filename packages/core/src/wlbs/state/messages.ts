@@ -163,4 +163,29 @@ export interface Exceptions extends Envelope, Page {
 /** The number of clients per page. 60 IPv6 addresses take 1,020 bytes. */
 export const PAGE_CLIENTS = 60;
 
-export type WlbsMessage = Heartbeat | TableLayout | TablePart | Drains | Exceptions;
+/** A page has either the buckets of a group of slots, or a part of the list. */
+export interface HoldingsPage {
+  /** The last epoch that the sender has entered. */
+  epoch: Epoch;
+  /** That epoch makes it the default host. */
+  isDefault: boolean;
+  /** The pages list all its connections outside the assigned buckets. */
+  isListed: boolean;
+  /** Bit n is slot n. */
+  slots: number;
+  /** Bitmaps, as in `Drains`. */
+  assigned: Uint8Array;
+  draining: Uint8Array;
+  /** See `connectionKey`. */
+  keys: number[];
+}
+
+/** Where this host may have connections until it enters another epoch. Its `slotsDigest` is that of the whole policy. */
+export interface Holdings extends Envelope, Page, HoldingsPage {
+  kind: "holdings";
+}
+
+/** The number of keys per page, which take 1,024 bytes. */
+export const PAGE_KEYS = 256;
+
+export type WlbsMessage = Heartbeat | TableLayout | TablePart | Drains | Exceptions | Holdings;

@@ -3,18 +3,28 @@ import type { Link } from "../data-plane-backend.ts";
 import { type RejectedBeats, type RuleHealth, type RuleView } from "../types.ts";
 import type { BlockedHost, Reception, UnheardHost } from "./events.ts";
 
+export interface ProbeResult {
+  health: RuleHealth;
+  text: string | null;
+  unasked: string | null;
+  isOnTrial: boolean;
+  failure?: RuleView["failure"];
+}
+
+/** A rule whose probe has lately cost this host its clients. */
+export interface Relapses {
+  /** Its failures in a row, each soon after a recovery. */
+  count: number;
+  /** When the host last returned to service. */
+  returnedAt: number;
+  /** The probe passes again, but `Observations.health` gets this result only at `until`. */
+  held: { result: ProbeResult; until: number } | null;
+}
+
 export interface Observations {
   /** This host's probe results, by rule. */
-  health: Map<
-    string,
-    {
-      health: RuleHealth;
-      text: string | null;
-      unasked: string | null;
-      isOnTrial: boolean;
-      failure?: RuleView["failure"];
-    }
-  >;
+  health: Map<string, ProbeResult>;
+  relapses: ReadonlyMap<string, Relapses>;
   /** The rules that take no clients here until their probe has a result, and whether that probe has been requested. */
   unproven: ReadonlyMap<string, "due" | "asked">;
   link: (Link & { since: number }) | null;
@@ -38,6 +48,7 @@ export interface Observations {
 export function initialObservations(): Observations {
   return {
     health: new Map(),
+    relapses: new Map(),
     unproven: new Map(),
     link: null,
     reception: "good",

@@ -5,6 +5,7 @@ import type { WlbsPolicy } from "../types.ts";
 import type { Announcements, Clients } from "./clients.ts";
 import type { WlbsEffect } from "./events.ts";
 import type { Clock, HeartbeatState } from "./heartbeats.ts";
+import type { HoldingsState } from "./holdings.ts";
 import type { Identity, Intent, Policies, StoredPolicy } from "./identity.ts";
 import type { Journal } from "./journal.ts";
 import type { Kernel } from "./kernel.ts";
@@ -44,6 +45,8 @@ export interface WlbsState {
   clients: Clients;
   /** The announcements that hosts send alongside heartbeats. Written by `plane/announce.ts` and `plane/sticky.ts`. */
   notices: Announcements;
+  /** Which connections other hosts may have. Written by `plane/holdings.ts`, `plane/holders.ts` and `plane/resets.ts`. */
+  holdings: HoldingsState;
   /** The agent's observations. Written by `machine/observations.ts`, `machine/first-probe.ts` and `convergence/deafness.ts`. */
   seen: Observations;
   /** The history that is kept for reports: convergences, epoch conflicts and problems. */
@@ -83,6 +86,7 @@ export function copyState(s: WlbsState): WlbsState {
     kernel: { ...s.kernel },
     clients: { ...s.clients },
     notices: { ...s.notices },
+    holdings: { ...s.holdings },
     seen: { ...s.seen },
     journal: { ...s.journal },
   };

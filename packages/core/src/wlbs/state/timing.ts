@@ -8,6 +8,8 @@ export interface Timing {
   periodMs: number;
   /** A host that is silent for this long is declared lost: P x T (KB 232711). */
   detectMs: number;
+  /** A host that is silent for this long has been gone for the detection time, even if it stopped just before its next heartbeat. */
+  goneMs: number;
   /** New flows are accepted until this long after the newest heartbeat that the peers have acknowledged. */
   leaseMs: number;
   /** A peer that is silent for this long no longer limits our lease, since it is probably failing and will send no acknowledgment. */
@@ -36,6 +38,7 @@ export function timingOf(policies: readonly WlbsPolicy[]): Timing {
   return {
     periodMs,
     detectMs,
+    goneMs: detectMs + Math.max(...beats.map((beat) => beat.periodMs)),
     leaseMs: shortest - marginMs(shortest),
     // A failing peer's last acknowledgment is up to one period older than its last heartbeat, so it limits our lease to one
     // period plus the margin before detection. Dropping that limit three quarters of a period earlier renews the lease in time,

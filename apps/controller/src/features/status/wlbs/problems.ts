@@ -130,7 +130,7 @@ function ruleProblem(cluster: Cluster, { node, status }: Host, rule: WlbsRule): 
   if (isServing && cluster.findings.some(({ kind }) => kind === "probe-fails-everywhere")) return null;
   return create("probe-fails", `probe ${name}`, {
     severity: isServing ? "note" : "warn",
-    args: { ...args, unit: unitOf(rule) },
+    args: { ...args, unit: unitOf(rule), holdMs: view.holdMs ?? 0 },
     evidence: view.healthText ? [probeResult(view.healthText, rule)] : [],
   });
 }
