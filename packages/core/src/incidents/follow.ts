@@ -6,6 +6,7 @@ import { groupBy } from "../fleet/index.ts";
 import { placeId } from "../problems/index.ts";
 import { isOutage } from "./outages.ts";
 import { type Incident, type IncidentProblem, type PlacedAlert, problemsPerIncidentMax } from "./types.ts";
+import { withWordings } from "./wordings.ts";
 
 /** An incident closes after this long without problems, so that a flapping node is one incident. */
 export const closeAfterMs = 30_000;
@@ -146,10 +147,11 @@ function recorded(alert: PlacedAlert): IncidentProblem {
 /** An entry keeps its start, its worst severity and, once the problem is gone, its last message. */
 function refreshed(old: IncidentProblem, current: PlacedAlert | undefined, now: number): IncidentProblem {
   if (!current) return { ...old, endedAt: old.endedAt ?? now };
-  return {
+  const latest = {
     ...recorded(current),
     beganAt: old.beganAt,
     severity: old.severity === "error" ? old.severity : current.severity,
     evidence: current.evidence.length > 0 ? current.evidence : old.evidence,
   };
+  return withWordings(latest, old, now);
 }

@@ -11,6 +11,7 @@ import {
   type PlacedAlert,
   placeText,
   problemsPerIncidentMax,
+  timelineOf,
   withRecoveries,
 } from "./index.ts";
 
@@ -225,4 +226,26 @@ it("matches audit events by whole names", () => {
   expect(belongsTo({ ...said, actor: { kind: "node", name: "db-2" } }, incident)).toBe(true);
   expect(belongsTo({ ...said, actor: { kind: "node", name: "web-1" } }, incident)).toBe(false);
   expect(belongsTo(record("mscs.move", "post", { cluster: "mail", message: "db-1" }), incident)).toBe(false);
+});
+
+it("keeps the words of each moment in the timeline, and adds a change as a new line", () => {
+  const saying = (message: string) => [trouble("risk", 0, { message })];
+  const moments: [number, PlacedAlert[]][] = [
+    [0, saying("db-1 has been down for 0 s.")],
+    [1_000, saying("db-1 has been down for 1 min 5 s.")],
+    [2_000, saying("db-2 has been down for 0 s.")],
+    [3_000, []],
+    [4_000, saying("The disk is full.")],
+  ];
+  const linesAfter = (count: number) =>
+    timelineOf(play(moments.slice(0, count)).open[0]!, [], []).map(
+      (step) => `${step.at} ${step.what} ${"trouble" in step && step.trouble.text}`,
+    );
+  const all = [
+    "0 began db-1 has been down for 0 s.",
+    "2000 began db-2 has been down for 0 s.",
+    "3000 ended db-2 has been down for 0 s.",
+    "4000 began The disk is full.",
+  ];
+  expect([1, 2, 3, 4, 5].map(linesAfter)).toEqual([1, 1, 2, 3, 4].map((length) => all.slice(0, length)));
 });

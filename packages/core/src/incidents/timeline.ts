@@ -3,6 +3,7 @@
 import type { AuditEvent } from "../audit/index.ts";
 import { duration } from "../format/format.ts";
 import type { Incident, IncidentProblem } from "./types.ts";
+import { wordingsOf } from "./wordings.ts";
 
 export type TimelineStep<Deed, Notice> =
   | { at: number; what: "began"; trouble: IncidentProblem }
@@ -18,7 +19,7 @@ export function timelineOf<Deed extends AuditEvent, Notice extends { at: number 
 ): TimelineStep<Deed, Notice>[] {
   const response = (at: number, text: string) => ({ at, what: "response" as const, text });
   const steps: TimelineStep<Deed, Notice>[] = [
-    ...troubles.map((trouble) => ({ at: trouble.beganAt, what: "began" as const, trouble })),
+    ...troubles.flatMap(changesOf),
     ...oncePerOperation(deeds).map((deed) => ({ at: deed.at, what: "done" as const, deed })),
     ...notices.map((notice) => ({ at: notice.at, what: "told" as const, notice })),
     ...troubles.flatMap((trouble) =>
@@ -28,6 +29,19 @@ export function timelineOf<Deed extends AuditEvent, Notice extends { at: number 
     ...notes.map(({ at, by, text }) => response(at, `${by} added a note: ${text}`)),
   ];
   return steps.toSorted((a, b) => a.at - b.at);
+}
+
+/** Only the last change has the fix, because the earlier ones are over. */
+function changesOf(
+  problem: IncidentProblem,
+): { at: number; what: "began" | "ended"; trouble: IncidentProblem }[] {
+  return wordingsOf(problem).flatMap(({ at, endedAt, ...words }, index, all) => {
+    const trouble = { ...problem, ...words, endedAt: endedAt ?? all[index + 1]?.at ?? problem.endedAt };
+    return [
+      { at, what: "began" as const, trouble },
+      ...(endedAt === undefined ? [] : [{ at: endedAt, what: "ended" as const, trouble }]),
+    ];
+  });
 }
 
 /** An operation on a pair is audited when it begins and when it ends. Its result replaces its start. */

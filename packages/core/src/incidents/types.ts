@@ -20,6 +20,13 @@ interface AffectedService {
 /** A current error or warning, with the nodes of its place. */
 export type PlacedAlert = Alert & { place: IncidentPlace; service?: AffectedService };
 
+/** What a problem said from one moment on. */
+export interface Wording extends Pick<IncidentProblem, "severity" | "text" | "evidence"> {
+  at: number;
+  /** Set if the problem ended with these words, and returned later. */
+  endedAt?: number;
+}
+
 /** A problem as its incident records it. */
 export interface IncidentProblem {
   /** Absent in incidents stored before version 0.3. */
@@ -41,6 +48,8 @@ export interface IncidentProblem {
   beganAt: number;
   /** Null while the problem persists. */
   endedAt: number | null;
+  /** For the timeline: oldest first, and only ever appended to. Absent until the problem changes. */
+  wordings?: Wording[];
 }
 
 /** A stretch of time in which a service was down. */
@@ -86,5 +95,6 @@ export interface Incident {
 }
 
 export const problemsPerIncidentMax = 100;
+export const wordingsPerProblemMax = 20;
 export const notesPerIncidentMax = 100;
 export const noteLengthMax = 1_000;
