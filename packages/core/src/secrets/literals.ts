@@ -79,10 +79,23 @@ export function* secretRanges(text: string): Generator<Range> {
       if (indices?.[1] && !isIndirect(value) && referencesIn(value).length === 0) yield indices[1];
 }
 
+/** The logins of Redis, of FTP, POP3 and IRC, of SMTP, and of IMAP. */
+const login = /^(?:AUTH|PASS|\w{1,10} LOGIN) +(?:[^\s]{1,200} +)?(\S+)/dgim;
+
+function loginRanges(dialog: string): Range[] {
+  return [...dialog.matchAll(login)].flatMap(({ 1: value = "", indices }) =>
+    indices?.[1] && referencesIn(value).length === 0 && !/^(TLS|SSL|LOGIN|PLAIN)$/i.test(value)
+      ? [indices[1]]
+      : [],
+  );
+}
+
 function rangesAt(text: string, { key, kind, parents }: StringLocation): Range[] {
   if (kind === "other") return [];
   if (kind === "parameter" && isSecretValue(key, text)) return [[0, text.length]];
   if (kind !== "argument") return [...secretRanges(text)].sort(([a], [b]) => a - b);
+  if (key === "send" && loginRanges(text).length > 0)
+    return [...loginRanges(text), ...secretRanges(text)].sort(([a], [b]) => a - b);
   // The option may be in the previous argument. The rest of the argument is secret, even after a space.
   const { command = "", args = [] } = parents.at(-2) as { command?: string; args?: string[] };
   const before = `${[command, ...args.slice(0, Number(key)).slice(-4)].join(" ")} `;
@@ -145,7 +158,7 @@ export function mayHoldSecret(text: string): boolean {
     );
     if (!isReference && !text.endsWith("${secret:", index)) return true;
   }
-  return unnamed.some((form) => text.search(form) >= 0);
+  return / LOGIN /i.test(text) || unnamed.some((form) => text.search(form) >= 0);
 }
 
 /** Whether a CIB value may be a secret. `object` has the form `primitive sql.db: passwd (ID)`. */

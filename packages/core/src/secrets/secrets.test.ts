@@ -49,6 +49,12 @@ describe("a literal", () => {
     { check: { path: "/healthz?token=Invented" } },
     probe("/bin/check", "--password", "Invented Invented"),
     probe("/usr/bin/redis-cli", "-a", "Invented", "ping"),
+    ...[
+      "AUTH Invented\r\nPING",
+      "auth app Invented",
+      "USER app\r\nPASS Invented",
+      "a1 LOGIN app Invented",
+    ].map((send) => ({ check: { send } })),
   ])("is masked in %j", (part) => {
     expect(JSON.stringify(maskLiterals(part))).not.toContain("Invented");
     expect(literalsIn(part).join()).toContain("Invented");
@@ -74,6 +80,7 @@ describe("a literal", () => {
     command("/bin/app --no-password run -p 80"),
     { options: "credentials=/etc/cifs/share" },
     { name: "password", tokenMs: 1000 },
+    ...["AUTH TLS\r\n", `AUTH ${ref("db")}\r\nPING`].map((send) => ({ check: { send } })),
   ])("is not detected in %j", (part) => expect(maskLiterals(part)).toBe(part));
 
   it("is masked without changing the rest of a command line", () => {
