@@ -1,7 +1,7 @@
 /** PgBouncer's admin console. It admits the user `pgbouncer` without a password from a local process with its own user ID. */
-import { statSync } from "node:fs";
 import { Socket } from "node:net";
 import pg from "pg";
+import { serverUserOf } from "./socket-owner.ts";
 
 type ConsoleRow = Record<string, string | number | null>;
 export type ConsoleQuery = (command: string) => Promise<ConsoleRow[]>;
@@ -12,7 +12,7 @@ export async function withConsole<T>(
   timeoutMs: number,
   work: (query: ConsoleQuery) => Promise<T>,
 ): Promise<T> {
-  const [{ uid: owner }, self] = [statSync(path), process.geteuid?.() ?? 0];
+  const [owner, self] = [serverUserOf(path), process.geteuid?.() ?? 0];
   const signal = AbortSignal.timeout(timeoutMs);
   const socket = new Socket({ signal });
   const connect = socket.connect.bind(socket);

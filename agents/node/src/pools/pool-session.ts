@@ -3,8 +3,16 @@ import { existsSync } from "node:fs";
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { PoolReport, PoolRequest } from "@bulkhead/core/pools";
-import { type ConsoleQuery, ConsoleTimeout, quoteName, withConsole } from "@bulkhead/net/pgbouncer-console";
-import { type Database, readDatabases, readSetting, readTransactions } from "./read-pools.ts";
+import { type ConsoleQuery, quoteName, withConsole } from "@bulkhead/net/pgbouncer-console";
+import { explainWait, pauseDatabases } from "./pause-databases.ts";
+import {
+  countProcesses,
+  type Database,
+  hasWildcard,
+  readDatabases,
+  readSetting,
+  readTransactions,
+} from "./read-pools.ts";
 import { consoleTimeoutMs, resumeDatabases, type UndoRecord, undo, writeRecord } from "./undo-record.ts";
 
 const usualSockets = ["/run/postgresql", "/run/pgbouncer", "/tmp"].map((path) => `${path}/.s.PGSQL.6432`);
@@ -66,7 +74,15 @@ export class PoolSession {
       this.#databases = await readDatabases(query, addresses);
       this.#report.databases = this.#databases.map(({ name, state }) => ({ name, state }));
       if (this.#databases.some(({ minSize }) => minSize > 0)) this.#report.hasMinimum = true;
-      this.#report.waitLimitMs = Math.round(Number(await readSetting(query, "query_wait_timeout")) * 1000);
+      if (this.#databases.length === 0) this.#report.hasWildcard = await hasWildcard(query, addresses);
+      if ((await readSetting(query, "so_reuseport")) === "1")
+        this.#report.processes = await countProcesses(query);
+      const limitsS = [
+        await readSetting(query, "query_wait_timeout"),
+        await readSetting(query, "query_timeout"),
+      ].map(Number);
+      const [lowestS = 0] = limitsS.filter((limit) => limit > 0).sort((a, b) => a - b);
+      this.#report.waitLimitMs = Math.round(lowestS * 1000);
     });
   }
 
@@ -77,16 +93,9 @@ export class PoolSession {
     this.#pausedAt = performance.now();
     // If this fails, the process exits, and its successor tries again.
     this.#deadline = setTimeout(() => void this.#resume(true), maxPauseMs);
-    // PAUSE answers when the last transaction has finished. The database stays paused if its connection closes first.
-    const results = await Promise.allSettled(
-      names.map((name) => withConsole(this.#record.socket, finishMs, (query) => pauseDatabase(query, name))),
-    );
-    const errors = results.flatMap((result) =>
-      result.status === "rejected" ? [result.reason as Error] : [],
-    );
-    for (const error of errors) if (!(error instanceof ConsoleTimeout)) throw error;
+    const waiting = await pauseDatabases(this.#record.socket, names, finishMs);
     this.#report.transactions =
-      errors.length === 0 ? [] : await this.#ask((query) => readTransactions(query, names));
+      waiting.length === 0 ? [] : await this.#ask((query) => explainWait(query, waiting));
   }
 
   /** A group drops SYNs until it has started, and the kernel would send PgBouncer's again only after a second. */
@@ -157,13 +166,4 @@ export class PoolSession {
   #ask<T>(work: (query: ConsoleQuery) => Promise<T>): Promise<T> {
     return withConsole(this.#record.socket, consoleTimeoutMs, work);
   }
-}
-
-/** PgBouncer counts a login that PAUSE interrupts as failed, and would reject the first queries after RESUME. */
-async function pauseDatabase(query: ConsoleQuery, name: string): Promise<void> {
-  const isLoggingIn = async (): Promise<boolean> =>
-    (await query("SHOW POOLS")).some((pool) => pool["database"] === name && pool["sv_login"]);
-  for (const endsAt = performance.now() + 500; performance.now() < endsAt && (await isLoggingIn()); )
-    await sleep(5);
-  await query(`PAUSE ${quoteName(name)}`);
 }

@@ -1,5 +1,6 @@
 /** Reads PgBouncer's databases, settings and open transactions. */
 import { lookup } from "node:dns/promises";
+import { readFileSync } from "node:fs";
 import { canonicalAddress, escapeControls } from "@bulkhead/core/fleet";
 import type { PoolReport } from "@bulkhead/core/pools";
 import type { ConsoleQuery } from "@bulkhead/net/pgbouncer-console";
@@ -35,6 +36,34 @@ export async function readDatabases(query: ConsoleQuery, addresses: readonly str
     ];
   });
   return (await Promise.all(found)).flat();
+}
+
+/** Only the settings file shows a wildcard entry that no client uses. */
+export async function hasWildcard(query: ConsoleQuery, addresses: readonly string[]): Promise<boolean> {
+  const settings = readIfPossible(await readSetting(query, "conffile"));
+  const hosts = /^\s*\*\s*=(?:.*\s)?host\s*=\s*'?([^\s']+)/m.exec(settings)?.[1]?.split(",") ?? [];
+  return (await Promise.all(hosts.map(addressesOf))).flat().some((one) => addresses.includes(one));
+}
+
+/** The most sockets that listen on one address with PgBouncer's port. */
+export async function countProcesses(query: ConsoleQuery): Promise<number> {
+  const port = Number(await readSetting(query, "listen_port"))
+    .toString(16)
+    .toUpperCase()
+    .padStart(4, "0");
+  const table = ["tcp", "tcp6"].map((name) => readIfPossible(`/proc/net/${name}`)).join("");
+  const addresses = [...table.matchAll(new RegExp(` (\\w+):${port} \\w+:0000 0A `, "g"))].map(
+    ([, address]) => address,
+  );
+  return Math.max(1, ...addresses.map((address) => addresses.filter((other) => other === address).length));
+}
+
+function readIfPossible(path: string): string {
+  try {
+    return readFileSync(path, "utf8");
+  } catch {
+    return "";
+  }
 }
 
 async function addressesOf(host: string): Promise<string[]> {

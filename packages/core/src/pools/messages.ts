@@ -24,7 +24,11 @@ export const poolReport = z.object({
   databases: rows(z.object({ name, state: z.enum(["pausable", "session-mode", "held"]) })),
   /** One of them has a `min_pool_size`. */
   hasMinimum: z.boolean().optional(),
-  /** PgBouncer's `query_wait_timeout`. Zero means no limit. */
+  /** A wildcard entry points at these addresses. Its databases are listed only while they are in use. */
+  hasWildcard: z.boolean().optional(),
+  /** With `so_reuseport`: the number of processes that share its port. */
+  processes: count.optional(),
+  /** The lower of PgBouncer's `query_wait_timeout` and `query_timeout`. Zero means no limit. */
   waitLimitMs: count,
   /** The transactions that did not finish in time. `backend` is the database and the server's process ID. */
   transactions: rows(z.object({ backend: longValue, text: sentence })).optional(),

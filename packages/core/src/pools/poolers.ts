@@ -46,6 +46,16 @@ export function poolersOf({ intent, policies }: Plan, isWanted: (group: string) 
   return [...found.values()].filter(({ addresses }) => addresses.length > 0);
 }
 
+/** All pools wait for the slowest, so no service may give its transactions so long that another one's pause expires. */
+export function withCommonTimes(poolers: readonly Pooler[]): Pooler[] {
+  const [shortest] = poolers.map(({ settings }) => settings).toSorted((a, b) => a.maxPauseS - b.maxPauseS);
+  return poolers.map((pooler) =>
+    shortest && pooler.settings.finishS >= shortest.maxPauseS
+      ? { ...pooler, settings: { ...pooler.settings, finishS: shortest.finishS } }
+      : pooler,
+  );
+}
+
 /** A service can also use a queue or a share, for which no process has a pool. */
 function mayRunPostgres({ resources }: MscsGroup): boolean {
   return resources.some(({ type }) =>

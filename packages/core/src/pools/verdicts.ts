@@ -15,7 +15,7 @@ export function canPause({ report }: PoolAnswer): boolean {
 }
 
 interface PoolDefect {
-  code: "no-answer" | "no-database" | "session-mode" | "held" | "wait-limit" | "minimum";
+  code: "no-answer" | "no-database" | "session-mode" | "held" | "wait-limit" | "minimum" | "other-processes";
   /** A clause. */
   cause: string;
   fix: string;
@@ -36,7 +36,7 @@ export function poolDefects({ pooler: { addresses, settings }, report, error }: 
     formatList(databases.filter(({ state }) => state === wanted).map(({ name }) => name));
   const checks: [isFound: unknown, code: PoolDefect["code"], cause: string, fix: string][] = [
     [
-      databases.length === 0,
+      databases.length === 0 && !report.hasWildcard,
       "no-database",
       `PgBouncer has no database on ${addresses.join(" or ")}`,
       "Use the group's address as the database's host in pgbouncer.ini.",
@@ -57,7 +57,13 @@ export function poolDefects({ pooler: { addresses, settings }, report, error }: 
       waitLimitMs > 0 && waitLimitMs < settings.maxPauseS * 1000,
       "wait-limit",
       `PgBouncer drops waiting clients after ${duration(waitLimitMs)}`,
-      `Raise query_wait_timeout to at least ${settings.maxPauseS}, or lower pgbouncer.maxPauseS.`,
+      `Raise query_wait_timeout and query_timeout to at least ${settings.maxPauseS}, or lower pgbouncer.maxPauseS.`,
+    ],
+    [
+      (report.processes ?? 1) > (settings.sockets?.length ?? 1),
+      "other-processes",
+      `${report.processes} PgBouncer processes share the port, and Bulkhead doesn't know them all`,
+      "List the socket of each process in pgbouncer.sockets.",
     ],
     // It logs in during the pause, closes that connection itself, and counts the login as failed.
     [

@@ -10,6 +10,7 @@ import {
   type Pooler,
   resumedNotes,
   unpausedNotes,
+  withCommonTimes,
 } from "@bulkhead/core/pools";
 import { readHandoverStops } from "@bulkhead/protocol";
 import { canPausePools, type PoolOptions, PoolSessions, stepTimeoutMs } from "./pool-sessions.ts";
@@ -19,6 +20,8 @@ export interface Operation {
   /** The node that runs it. */
   node: string;
   isRestart: boolean;
+  /** A job has no option for long transactions. */
+  isForJob: boolean;
   choice: LongTransactionChoice | undefined;
   /** How long it may wait for long transactions. */
   patienceMs: number;
@@ -75,7 +78,7 @@ export class PausedOperation {
 
   async #accompany(stops: GroupStop[]): Promise<HandoverStops | undefined> {
     const { poolersOf, choice } = this.#operation;
-    const poolers = poolersOf(stops.map(({ group }) => group));
+    const poolers = withCommonTimes(poolersOf(stops.map(({ group }) => group)));
     const pooled = stops.filter(({ group }) => poolersOf([group]).length > 0);
     const sessions = new PoolSessions(this.#options, poolers);
     // A demotion cannot be canceled.
@@ -141,7 +144,10 @@ export class PausedOperation {
         await this.#watch(sessions, pools, Math.min(endsAt, clock.monotonicMs() + pauseAgainMs));
         if (demotion) this.#operation.setWaiting(demotion.group, false);
       }
-      const text = `Nothing was stopped, because of ${long.text}. Try again later, or let long transactions fail with the choice "proceed"`;
+      const how = this.#operation.isForJob
+        ? "by setting pgbouncer.longTransactions to proceed in the fleet file"
+        : 'with the choice "proceed"';
+      const text = `Nothing was stopped, because of ${long.text}. Try again later, or let long transactions fail ${how}`;
       if (!demotion && (isFinal || clock.monotonicMs() >= endsAt))
         return { pools, hasMetLong, objection: { isFinal, text } };
     }

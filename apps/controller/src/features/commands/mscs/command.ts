@@ -210,6 +210,7 @@ function accompany(
   return pools.accompany(policy.cluster, {
     ...operation,
     isRestart: order.verb === "restart",
+    isForJob: isForJob === true,
     // Clients are already failing when a move is undone.
     choice: isUndo ? "proceed" : longTransactions,
     patienceMs:
