@@ -38,7 +38,7 @@ export async function startCommands(
   base: Base,
   {
     people,
-    nodes: { hub, confirmations, safety },
+    nodes: { hub, confirmations, safety, readLogs },
     jobs: { runner },
     services: { verifier, observers },
     serviceHistory: { periods },
@@ -67,7 +67,7 @@ export async function startCommands(
   };
   const services = {
     wlbs: wlbsService({ ...base, hub, confirmations, verifier, rotations: keyRotation.rotations }),
-    units: unitsService({ ...base, hub, confirmations }),
+    units: unitsService({ ...base, hub, confirmations, readLogs }),
     mscs: mscsService(pairOptions),
   };
   return {

@@ -159,7 +159,9 @@ it.each([
 
 it("is done only where the checks pass again, and restarts only failing hosts", async () => {
   broken.add("web-2");
-  expect((await restart()).data.map(({ code }) => code)).toEqual(["ok", "failed", "ok"]);
+  const { data } = await restart();
+  expect(data.map(({ code }) => code)).toEqual(["ok", "failed", "ok"]);
+  expect(data[1]?.message).toContain("Its log ends with: bind() failed with ********");
   const events = (await story.auditOf("node.restart-unit")).slice(0, 3);
   expect(events.map(({ object, outcome }) => `${object.name} ${outcome}`).sort()).toEqual([
     "web-1 done",

@@ -2,9 +2,8 @@
 import type { Service } from "@bulkhead/core/services";
 import type { Base } from "../../base/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
+import { readServerLog } from "./server-log.ts";
 
-const lines = 5;
-const lineLengthMax = 300;
 const refreshMs = 10_000;
 /** An outage of a whole fleet must not ask all of its hosts at once. */
 const readsPerTick = 8;
@@ -56,10 +55,10 @@ export class UnitLogs {
     const { readLogs, clock, feed } = this.#options;
     const entry = { log: this.#entries.get(keyOf(source))?.log ?? [], dueAt: Number.POSITIVE_INFINITY };
     this.#entries.set(keyOf(source), entry);
-    const answer = await readLogs({ name: source.node, unit: source.unit, lines, since: null, until: null });
+    const answer = await readServerLog(readLogs, source);
     entry.dueAt = clock.monotonicMs() + refreshMs;
-    if (!("lines" in answer)) return;
-    entry.log = answer.lines.map(({ message }) => message.replaceAll(/\s+/g, " ").slice(0, lineLengthMax));
+    if (!answer) return;
+    entry.log = answer.lines;
     feed.notify();
   }
 }

@@ -9,11 +9,12 @@ import type { CommandResult } from "@bulkhead/protocol";
 import type { Base } from "../../../base/feature.ts";
 import type { NodesFeature } from "../../nodes/feature.ts";
 import { hostEvidence } from "../../services/evidence.ts";
+import { readServerLog } from "../../services/server-log.ts";
 import { auditRefusals, outcomeOf } from "../outcomes.ts";
 import { logRequest } from "./command-audit.ts";
 import { resolveTargets } from "./service.ts";
 
-type Options = Base & Pick<NodesFeature, "hub" | "confirmations">;
+type Options = Base & Pick<NodesFeature, "hub" | "confirmations" | "readLogs">;
 
 interface Server {
   policy: WlbsPolicy;
@@ -61,7 +62,15 @@ async function restart(options: Options, actor: Actor, request: RestartRequest) 
   const run = async ({ node }: UnitVerdict, skipped?: CommandResult): Promise<CommandOutcome> => {
     const result: Result = skipped ?? (await restartOn(options, { policy, unit }, node));
     await logAnswer(node, result);
-    return { ...outcomeOf(node, result), ...(result.isUnconfirmed && { isUnconfirmed: true }) };
+    // The audit log has readers who may not see a server's log.
+    const log = result.code === "failed" ? await readServerLog(options.readLogs, { node, unit }) : null;
+    const message = log?.isOwn
+      ? `${result.message} Its log ends with: ${log.lines.join(" ")}`
+      : result.message;
+    return {
+      ...outcomeOf(node, { ...result, message }),
+      ...(result.isUnconfirmed && { isUnconfirmed: true }),
+    };
   };
   const outcomes = await Promise.all(
     targets.filter(({ serving }) => serving.length === 0).map((one) => run(one)),
