@@ -29,10 +29,25 @@ async function init(session: Session, dialog: Dialog, dryRun: boolean): Promise<
       );
     return writeFileContent(yaml);
   }
+  const stored = secrets.length > 0 ? await api.secrets.list.query() : [];
+  // A plan needs its secrets.
   for (const secret of secrets) await api.secrets.set.mutate(secret);
+  const decline = async (): Promise<never> => {
+    const replaced = secrets.filter(({ name, cluster }) =>
+      stored.some((old) => old.name === name && old.cluster === cluster),
+    );
+    for (const { name, cluster } of secrets.filter((one) => !replaced.includes(one)))
+      await api.secrets.remove.mutate({ name, cluster });
+    throw new Failure(
+      ["Nothing was applied.", ...replaced.map(({ name }) => `The secret ${name} keeps its new value.`)].join(
+        " ",
+      ),
+    );
+  };
   const plan = await api.plans.create.mutate({ yaml, base: current.planHash, brief: true });
   const confirm = async (): Promise<void> => {
-    if (!(await dialog.confirm("Apply this plan?", false))) throw new Failure("Nothing was applied.");
+    // The input may end here too.
+    if (!(await dialog.confirm("Apply this plan?", false).catch(() => false))) await decline();
     dialog.close();
     writeLine("Deploying, and waiting until the services work.", "stderr");
   };

@@ -1,5 +1,7 @@
 /** Asks machines for the facts that a proposed service depends on. */
+import { randomUUID } from "node:crypto";
 import type { Actor } from "@bulkhead/api";
+import { requestedSuffix } from "@bulkhead/core/audit";
 import { nodeSurvey } from "@bulkhead/core/fields";
 import { mask } from "@bulkhead/core/fleet";
 import {
@@ -53,21 +55,21 @@ export async function testFencing(
     const key = readPublicKey(fleetCache.node(node)?.sealingKey ?? "", "x25519");
     const error = whyUnasked(sources, node);
     if (error !== null || !key.ok) return { node, target, works: false, text: error ?? "Enroll it again." };
-    const detail = { target, device: proposedDevice(fencing, nodes, mask) };
-    const object = { kind: "node", name: node };
-    await db.audit.append(
-      eventBy(actor, { at: clock.nowMs(), action: "node.test-fencing", object, outcome: "done", detail }),
-    );
+    const detail = { id: randomUUID(), target, device: proposedDevice(fencing, nodes, mask) };
+    const event = { action: "node.test-fencing", object: { kind: "node", name: node } };
+    const request = { ...event, action: event.action + requestedSuffix, detail };
+    await db.audit.append(eventBy(actor, { ...request, at: clock.nowMs(), outcome: "done" }));
     // No bundle has generation 0.
     const sealed = sealSecrets({ named: { password } }, key.value, { node, generation: 0 });
     const args = { target, device: JSON.stringify(detail.device), sealed };
     const { code, message } = await hub.command({ node, verb: "mscs.testDevice", args, timeoutMs });
-    return {
-      node,
-      target,
-      works: code === "ok",
-      text: password === "" ? message : message.replaceAll(password, mask),
-    };
+    const text = password === "" ? message : message.replaceAll(password, mask);
+    const outcome = code === "ok" ? "done" : "failed";
+    // The device's own message stays out of the log, because it may repeat the password in another spelling.
+    await db.audit.append(
+      eventBy(actor, { ...event, at: clock.nowMs(), outcome, detail: { ...detail, code } }),
+    );
+    return { node, target, works: code === "ok", text };
   };
   // One after the other, because some devices allow only one session.
   return [await ask(nodes[0], nodes[1]), await ask(nodes[1], nodes[0])];
