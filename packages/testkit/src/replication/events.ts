@@ -156,7 +156,7 @@ function faultyFacts(now: Observations, around: Surroundings, { arbiter }: Setup
   return [...variants, ...[waited, ...split].flatMap((facts) => witnessFaults(facts, around))];
 }
 
-/** `bulkhead mscs promote`, once in the life of a pair. */
+/** `bulkhead mscs promote`, unless an earlier one is still in effect. */
 function forcedFacts(node: SimNode, now: Observations, around: Surroundings): Observations[] {
   const isPossible =
     around.isPeerOff && !around.isPeerForced && !node.descendsFromForced && node.seen === null;

@@ -67,6 +67,7 @@ export function pairSimulation(rules: Rules, setup: Setup): PairSimulation {
     (node, peer) => changed(node, { seen: peer.state.published }),
   );
   const returned = edit(() => ({ status: "member" }));
+  const superseded = edit(() => ({ descendsFromForced: false }));
   const outdated = edit(() => ({ hasAllCommits: false }));
   const complete = edit(() => ({ hasAllCommits: true }));
   const sent = edit(({ barrier, offer, published }) => ({
@@ -111,7 +112,11 @@ export function pairSimulation(rules: Rules, setup: Setup): PairSimulation {
       isPeerWritable: other.server === "writable",
       peerHasAllCommits: other.hasAllCommits,
     };
-    for (const { name, kind, next } of ownEvents(node, around)) emit(name, kind, [next, peer]);
+    for (const { name, kind, next } of ownEvents(node, around)) {
+      // Each forced promotion has a token of its own, so the peer's descent from an earlier one doesn't count.
+      const isForcedNow = next.state.standing === "forced" && own.standing !== "forced";
+      emit(name, kind, [next, isForcedNow ? superseded(peer) : peer]);
+    }
     if (streams(own, other))
       emit("sends its WAL", "usual", [sent(node), received(own.hasAllCommits ? complete(peer) : peer)]);
     if (isMember(own)) emit("gets the peer's record", "usual", [informed(node, peer), peer]);
