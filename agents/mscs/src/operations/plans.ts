@@ -42,6 +42,7 @@ import {
   withDependencies,
 } from "@bulkhead/core/mscs";
 import type { GroupStop } from "@bulkhead/core/pools";
+import { strandedGroups } from "@bulkhead/core/services/stranded-groups";
 import type { OperationPlan, OperationStep, OperationTools, PlanInput } from "./plan.ts";
 import { restartChecks, takeoverChecks } from "./replica-checks.ts";
 
@@ -315,6 +316,11 @@ function pausePlan(input: PlanInput): OperationPlan {
   const { tools, command, before } = input;
   const node = command.object.name;
   const moves = before.groups.map(({ name }) => ({ group: name, to: peerOf(tools.policy, node) ?? "" }));
+  const stranded = strandedGroups(tools.policy, before, command).map(({ name }) => name);
+  // A replica that isn't ready yet can still take over.
+  const expected = before.groups.filter(
+    ({ name, resources }) => !stranded.includes(name) || resources.some(({ runs }) => runs === "replicated"),
+  );
   if (command.mode === "drain")
     return {
       steps: [
@@ -323,7 +329,7 @@ function pausePlan(input: PlanInput): OperationPlan {
           text: `Moving groups off ${node}`,
           stops: leaving(before, moves),
           begin: () => tools.actions.drain(node),
-          progress: (view) => drainProgress(view, node, before.groups),
+          progress: (view) => drainProgress(view, node, expected),
         },
       ],
     };

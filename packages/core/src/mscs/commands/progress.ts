@@ -239,8 +239,8 @@ export function clearProgress(view: ClusterView, command: PairCommand): CommandP
 }
 
 /**
- * Done once nothing runs on the node, and its primaries serve on the other node if they can. `before` has the
- * groups as they were when the drain began.
+ * Done once nothing runs on the node, and its groups serve on the other node. `before` has the groups that can do so, as they were
+ * when the drain began.
  */
 export function drainProgress(
   view: ClusterView,
@@ -259,12 +259,11 @@ export function drainProgress(
   ]);
 }
 
-/** Null unless the group had a primary before its node was drained. */
+/** Null unless the group was online before its node was drained. */
 function switchoverProgress(view: ClusterView, before: GroupView): CommandProgress | null {
   const name = serviceId(view.cluster, before.name);
   const group = groupViewOf(view, before.name);
-  const hadPrimary = before.state === "online" && before.resources.some(({ runs }) => runs === "replicated");
-  if (!hadPrimary || group === undefined) return null;
+  if (before.state !== "online" || group === undefined || group.isOrderedOffline) return null;
   if (isServing(group)) return done(say("switched-over", name, group));
   if (!view.nodes.some(({ state }) => state === "up")) return done(say("no-node-up", name));
   const pending = pendingProgress(group, { name, wanted: "online" });
