@@ -122,7 +122,7 @@ explain_wait() {
   local restored="for example because it was restored from a snapshot"
   case "$fact_right:$standing:$peer_standing:$fact_peer_wal" in
     set_back:*:unknown | set_back:*:same | set_back:*:shorter | set_back:*:earlier_timeline)
-      offer_promotion "$me lacks commits that the witness knows of, $restored. Start $peer with its newest data. If that data is lost for good"
+      mention_promotion "$me lacks commits that the witness knows of, $restored. Start $peer with its newest data. If that data is lost for good"
       return
       ;;
     set_back:* | no:replica:replica:later_timeline | no:replica:replica:longer)
@@ -139,6 +139,11 @@ explain_wait() {
     no:none:none) explain_first_start ;;
     no:*) explain_missing_data ;;
   esac
+}
+
+# For a message that begins with a harmless step. It gets no button, which would draw the eye to the harmful one.
+mention_promotion() {
+  need="$1, run: bulkhead mscs promote $target --to $me. That can lose data. $(describe_loss)"
 }
 
 offer_promotion() {
@@ -164,8 +169,17 @@ explain_missing_data() {
     *:damaged:* | *:none:missing | *:none:empty | *:none:unknown)
       need="$me has no usable copy of the database. If its disk is not mounted, mount it. Otherwise it needs $peer." ;;
     *:none:*) offer_promotion "$data on $me was replaced, for example by a backup. To use it instead of the data on $peer" ;;
-    absent:*) offer_promotion "$peer may have commits that $me lacks, so $me waits for it. Start $peer. If its data is lost for good" ;;
-    *) offer_promotion "$peer had the newest data, but no longer has it. If its disk is not mounted, mount it. If that data is lost for good" ;;
+    absent:*) explain_absent_peer ;;
+    *) mention_promotion "$peer had the newest data, but no longer has it. If its disk is not mounted, mount it. If that data is lost for good" ;;
+  esac
+}
+
+explain_absent_peer() {
+  case "$fact_term:$fact_witness" in
+    agreed:silent | stored:silent)
+      need="$peer may have commits that $me lacks, and the witness, which knows, does not answer. Start the witness and $peer. The witness is enough if $me has every commit."
+      ;;
+    *) mention_promotion "$peer may have commits that $me lacks, so $me waits for it. Start $peer. If its data is lost for good" ;;
   esac
 }
 

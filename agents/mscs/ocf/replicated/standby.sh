@@ -226,7 +226,7 @@ await_primary() {
       # The peer is being promoted by force, which takes long in a restore.
       [ "$fact_lineage:$peer_role:$need" != superseded:standby: ] || return 0
       [ -n "$need" ] || [ -z "$loss" ] ||
-        offer_promotion "$peer has newer data than $me, but is not the primary. Fix what keeps it from running the group. If its data is lost for good"
+        mention_promotion "$peer has newer data than $me, but is not the primary. Fix what keeps it from running the group. If its data is lost for good"
       ;;
   esac
 }

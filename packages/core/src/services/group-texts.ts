@@ -99,7 +99,7 @@ export const say = defineMessages({
 });
 
 const agentFix = "Check the nodes' power and network, then their agents: systemctl status bulkhead-agent.";
-const quorumFix = "Restore the other node or the witness.";
+const quorumFix = "Start the witness and the other node, or restore their network.";
 
 const nodeText = (verdict: NodeVerdict): string => `${verdict.node} ${detailOf(verdict)}`;
 const runningOn = (seen: GroupView): string => `running on ${placeOf(seen)}`;

@@ -61,7 +61,7 @@ export const pairCodes = {
     severity: "warn",
     impact: "Services run on one node without a standby.",
     causes: "An admin confirmed that the other node is powered off.",
-    fix: "Restore the other node or the witness.",
+    fix: "Start the witness and the other node, or restore their network.",
     sideEffectOf: "links",
   },
   "node-unclean": {

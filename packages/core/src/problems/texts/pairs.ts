@@ -12,7 +12,13 @@ import type { OfMember, OfNode } from "./text.ts";
 
 type OfPair = { cluster: string };
 type OfResource = OfPair & { group: string; resource: string };
-type Quorum = OfMember & { peer: string; isPeerOnline: boolean };
+type Quorum = OfMember & {
+  peer: string;
+  /** Null if the pair has none, or if it votes for the peer. */
+  witness: string | null;
+  /** Confirming that the peer is off would be accepted, and would start the groups. */
+  mayForce: boolean;
+};
 
 function confirmOff(cluster: string, node: string): FixAction {
   return { kind: "node", verb: "confirmOff", cluster, node };
@@ -37,12 +43,18 @@ export const pairTexts = {
     message: `Quorum is forced on ${node}: an admin confirmed that ${peer} is powered off.`,
     fix: `Restore ${peer} or the witness.`,
   }),
-  "no-quorum": ({ cluster, node, peer, isPeerOnline }: Quorum) => ({
-    message: `${node} has no quorum, so no group can run there.`,
-    ...(isPeerOnline
-      ? { fix: `Restore ${peer} or the witness.` }
-      : fixWith`Restore ${peer} or the witness. Or, to force quorum, verify on site that ${peer} is powered off, and only then ${confirmOff(cluster, peer)}.`),
-  }),
+  "no-quorum": ({ cluster, node, peer, witness, mayForce }: Quorum) => {
+    const fix =
+      witness === null
+        ? `Start ${peer}, or restore its network.`
+        : `Start the witness ${witness} and ${peer}, or restore their network. One of them is enough for quorum.`;
+    return {
+      message: `${node} has no quorum, so no group can run there.`,
+      ...(mayForce
+        ? fixWith`${fix} If that is impossible, verify on site that ${peer} is powered off, and only then ${confirmOff(cluster, peer)}.`
+        : { fix }),
+    };
+  },
   "pair-maintenance": ({ cluster }: OfPair) => ({
     message: "The pair is in maintenance: failures go unnoticed and no group fails over.",
     ...fixWith`When the work is done, ${{ kind: "pair", verb: "maintenanceOff", cluster }}.`,

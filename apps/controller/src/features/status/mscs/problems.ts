@@ -5,7 +5,9 @@ import {
   type ClusterView,
   type Gap,
   gapText,
+  hasReplicatedDatabase,
   isLagging,
+  isOutvoted,
   type MscsPolicy,
   type NodeReadiness,
   needsFencing,
@@ -96,7 +98,12 @@ function offlineMembers({ policy, live }: PairFacts): Draft[] {
 
 function quorumProblems({ policy, live }: PairFacts, { view, from }: ReportedView): Draft[] {
   const peer = peerOf(policy, from) ?? "the other node";
-  const args = { cluster: policy.cluster, node: from, peer, isPeerOnline: live.get(peer)?.online === true };
+  const isAccepted =
+    live.get(peer)?.online !== true && !isOutvoted(view) && view.isQuorumForced !== undefined;
+  // A replica also needs proof that it has every commit, which quorum doesn't give it.
+  const mayForce = isAccepted && !policy.groups.some(hasReplicatedDatabase);
+  const witness = isOutvoted(view) ? null : (policy.witness?.node ?? null);
+  const args = { cluster: policy.cluster, node: from, peer, witness, mayForce };
   if (view.isQuorumForced === true) return [{ code: "quorum-forced", args }];
   return view.hasQuorum ? [] : [{ code: "no-quorum", args }];
 }
