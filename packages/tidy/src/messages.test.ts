@@ -100,7 +100,7 @@ const exceptions = {
   "cleans another program's text": [
     "apps/controller/src/features/nodes/log-lines.ts",
     "apps/controller/src/features/nodes/survey.ts",
-    "apps/controller/src/features/services/unit-logs.ts",
+    "apps/controller/src/features/services/server-log.ts",
     "packages/pacemaker/src/live/failure-log.ts",
     "packages/spec/src/document/fleet-document.ts",
   ],

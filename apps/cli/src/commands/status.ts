@@ -115,6 +115,8 @@ function statusText(services: readonly Service[], { at, alerts }: { at: number; 
     const { id, title, tier, state, since, reason } = service;
     // Controller 0.4 has the ports only in the title.
     const { ports = title.slice(title.indexOf(" ") + 1).replace(/ \(.*/, "") } = service;
+    if (service.setupStep !== undefined && isTerminal())
+      return [id, "setting up", duration(at - since), escapeControls(service.setupStep)];
     const coverage = coverageText(service);
     return [
       tier === "wlbs" && !isTerminal() ? `${id} (${ports})` : id,
@@ -123,14 +125,15 @@ function statusText(services: readonly Service[], { at, alerts }: { at: number; 
       escapeControls(coverage === null ? reason : `${reason}; ${coverage}`),
     ];
   });
-  const fixes = services.flatMap(({ id, fix, log = [] }) => [
+  const started = services.filter(({ setupStep }) => setupStep === undefined);
+  const fixes = started.flatMap(({ id, fix, log = [] }) => [
     ...log.map((line) => `${id}: log: ${escapeControls(line)}`),
     ...(fix === null ? [] : [`${id}: ${howToFix} ${fix}`]),
   ]);
   return [
     table(["SERVICE", "STATE", "FOR", "DETAILS"], rows),
     ...(isTerminal()
-      ? [...repairTexts(services), ...hintsOf(services)]
+      ? [...repairTexts(started), ...hintsOf(services)]
       : [[...fixes, ...hintsOf(services)].join("\n")]),
     alerts > 0 ? `The fleet has ${plural(alerts, "problem")}. See bulkhead problems.` : "",
   ]

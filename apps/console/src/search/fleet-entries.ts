@@ -1,7 +1,7 @@
 /** The palette's entries for a fleet: its clusters, pairs, services and nodes, and the commands on each. */
 
 import type { FleetSnapshot, NodeSnapshot } from "@bulkhead/api";
-import { type MscsCluster, stateLabels, type WlbsCluster, type WlbsRule } from "@bulkhead/api/conditions";
+import { type MscsCluster, serviceLabel, type WlbsCluster, type WlbsRule } from "@bulkhead/api/conditions";
 import { serviceId } from "@bulkhead/core/fleet";
 import type { MscsGroup } from "@bulkhead/core/mscs";
 import { pairCommandSpec } from "@bulkhead/core/mscs";
@@ -25,7 +25,7 @@ export function fleetEntries(fleet: FleetSnapshot): Entry[] {
   const troubled = worstServicesFirst(fleet.services.filter(({ state }) => state !== "up"));
   const withState = (entry: Entry, place: string, name?: string): Entry => {
     const worst = troubled.find((one) => one.cluster === place && one.name === (name ?? one.name));
-    return worst ? { ...entry, hint: hintOf(stateLabels[worst.state].word, entry.hint ?? "") } : entry;
+    return worst ? { ...entry, hint: hintOf(serviceLabel(worst).word, entry.hint ?? "") } : entry;
   };
   return [
     ...wlbs.map((cluster) => withState(clusterEntry(cluster), cluster.name)),

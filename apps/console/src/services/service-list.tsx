@@ -1,6 +1,6 @@
 /** The services on the Overview page, in the fleet file's order, with their availability. */
 
-import { stateLabels } from "@bulkhead/api/conditions";
+import { serviceLabel } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
 import { type Service, worstServicesFirst } from "@bulkhead/core/services";
 import { Section } from "@bulkhead/ui/page.tsx";
@@ -30,13 +30,14 @@ export function ServiceList({ services, isStale }: { services: readonly Service[
         <tbody className="block divide-y">
           {services
             .filter((service) => worst.includes(service))
-            .map(({ id, state, since, uses }) => (
+            .map(({ id, since, uses, ...status }) => (
               <tr key={id} data-service={id} className="grid grid-cols-2 gap-x-3 px-3 py-2">
                 <th scope="row" className="text-left font-normal text-muted wrap-anywhere">
                   <TextLink href={servicePath(id)}>{id}</TextLink> {uses ? `uses ${uses.join(", ")}` : null}
                   <p className="flex flex-wrap gap-x-1.5">
-                    <State {...stateLabels[state]} className="font-medium" /> <Since at={since} />
+                    <State {...serviceLabel(status)} className="font-medium" /> <Since at={since} />
                   </p>
+                  {status.setupStep}
                 </th>
                 <td>
                   <AvailabilityCell past={past.list.find(({ service }) => service === id)} range="day" />

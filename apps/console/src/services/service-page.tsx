@@ -1,7 +1,7 @@
 /** A service's page: its state, problems, members and commands, and its history. */
 
 import type { FleetSnapshot, ServicePeriods } from "@bulkhead/api";
-import { stateLabels } from "@bulkhead/api/conditions";
+import { serviceLabel } from "@bulkhead/api/conditions";
 import { proofText } from "@bulkhead/core/drills/text";
 import { isSameJson } from "@bulkhead/core/fleet";
 import { count, duration } from "@bulkhead/core/format";
@@ -39,7 +39,7 @@ export function ServicePage({ id }: { id: string }) {
   const [command, setCommand] = useState<PendingCommand | null>(null);
   const service = fleet?.services.find((each) => each.id === id);
   if (!fleet || !service) return <MissingPage kind="Service" name={id} />;
-  const { role, word } = stateLabels[service.state];
+  const { role, word } = serviceLabel(service);
   const state =
     link === "broken" ? ({ role: "unknown", word: `Last known state: ${word}` } as const) : { role, word };
   const pair = fleet.mscs.find(({ name }) => name === service.cluster);

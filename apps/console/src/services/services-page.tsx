@@ -1,7 +1,7 @@
 /** The Services page: all services and the clusters and pairs that run them, or the service named in the query string. */
 
 import { type FleetSnapshot } from "@bulkhead/api";
-import { type MscsCluster, placeCondition, stateLabels, type WlbsCluster } from "@bulkhead/api/conditions";
+import { type MscsCluster, placeCondition, serviceLabel, type WlbsCluster } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
 import { deployFleetWide } from "@bulkhead/core/problems";
 import { type Service } from "@bulkhead/core/services";
@@ -78,7 +78,7 @@ function Services({ fleet }: { fleet: FleetSnapshot }) {
       value: ({ id }) => id,
       cell: ({ id }) => <TextLink href={servicePath(id)}>{id}</TextLink>,
     },
-    { header: "State", value: ({ state }) => state, cell: ({ state }) => <State {...stateLabels[state]} /> },
+    { header: "State", value: ({ state }) => state, cell: (service) => <State {...serviceLabel(service)} /> },
     { header: "Reason", className: "min-w-56", value: reasonOf },
     {
       header: "If a machine fails",

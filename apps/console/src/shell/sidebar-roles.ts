@@ -1,6 +1,6 @@
 /** The status dots in the sidebar. */
 import type { FleetSnapshot } from "@bulkhead/api";
-import { machineState, stateLabels } from "@bulkhead/api/conditions";
+import { machineState, serviceLabel } from "@bulkhead/api/conditions";
 import { isAlert, type Place } from "@bulkhead/core/problems";
 import { type StateRole, worstRole } from "@bulkhead/ui/state.tsx";
 import { problemRole } from "../alerts/problem-display.ts";
@@ -13,7 +13,7 @@ export function sidebarRoles(fleet: FleetSnapshot): Partial<Record<PageId, State
     worstRole(alerts.filter(({ place }) => place.kind === kind).map(problemRole));
   return {
     overview: worstIn("wall"),
-    services: worstRole(fleet.services.map(({ state }) => stateLabels[state].role)),
+    services: worstRole(fleet.services.map((service) => serviceLabel(service).role)),
     machines: worstRole(fleet.nodes.map(({ name }) => machineState(fleet, name).role)),
     incidents: worstRole(alerts.map(problemRole)),
     audit: worstIn("audit"),

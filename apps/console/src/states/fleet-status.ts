@@ -1,7 +1,7 @@
 /** Condenses the services and problems into the fleet's worst state. */
 
 import type { FleetSnapshot } from "@bulkhead/api";
-import { stateLabels } from "@bulkhead/api/conditions";
+import { setupLabel, stateLabels } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
 import { type Service, worstServicesFirst } from "@bulkhead/core/services";
 import { type StateRole, worstRole } from "@bulkhead/ui/state.tsx";
@@ -24,8 +24,15 @@ export function fleetStatus(fleet: FleetSnapshot): Status {
 }
 
 /** Names the services in the worst state. */
-function servicesStatus(services: readonly Service[]): Status | null {
+function servicesStatus(all: readonly Service[]): Status | null {
+  const starting = all.filter(({ setupStep }) => setupStep !== undefined);
+  const services = all.filter(({ setupStep }) => setupStep === undefined);
   const [worst] = worstServicesFirst(services);
+  if (starting[0] && (worst?.state ?? "up") === "up")
+    return {
+      ...setupLabel,
+      word: `Setting up ${starting.length === 1 ? starting[0].id : `${starting.length} services`}`,
+    };
   if (!worst) return null;
   const { role, word } = stateLabels[worst.state];
   if (worst.state === "up") return { role, word: "All services are up" };

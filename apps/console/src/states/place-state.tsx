@@ -1,5 +1,5 @@
 /** The state of a cluster or pair, and of the services in it. */
-import { type MscsCluster, placeCondition, stateLabels, type WlbsCluster } from "@bulkhead/api/conditions";
+import { type MscsCluster, placeCondition, serviceLabel, type WlbsCluster } from "@bulkhead/api/conditions";
 import { count } from "@bulkhead/core/format";
 import { isAlert, isStateOf } from "@bulkhead/core/problems";
 import type { Service } from "@bulkhead/core/services";
@@ -40,9 +40,9 @@ export function ServiceStates({ services }: { services: readonly Service[] }) {
       {services.slice(0, servicesMax).map((service) => (
         <span key={service.id} data-service={service.id} className="wrap-anywhere">
           <TextLink href={servicePath(service.id)}>{service.id}</TextLink>{" "}
-          <State {...stateLabels[service.state]} className="mx-1 items-baseline! *:self-center" />{" "}
+          <State {...serviceLabel(service)} className="mx-1 items-baseline! *:self-center" />{" "}
           <Since at={service.since} />
-          {isExplained(service) ? null : `: ${service.reason}`}
+          {isExplained(service) ? null : `: ${service.setupStep ?? service.reason}`}
         </span>
       ))}
       {services.length > servicesMax ? `and ${count(services.length - servicesMax)} more` : null}

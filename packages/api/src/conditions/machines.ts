@@ -7,10 +7,12 @@ import {
   type ServiceCause,
   type ServiceNode,
   serviceSentence,
+  setupStepOf,
 } from "@bulkhead/core/services";
 import type { FleetSnapshot, NodeSnapshot } from "../snapshot.ts";
 import { type Condition, windowText } from "./condition.ts";
 import { mscsNodeCondition } from "./mscs.ts";
+import { setupLabel } from "./services.ts";
 import { awaitsSwitch, wlbsHostCondition } from "./wlbs.ts";
 
 /** Worst first. */
@@ -53,6 +55,7 @@ export function machineState(fleet: FleetSnapshot, name: string): MachineState {
   if (!node) return is("unreachable", `${name} is not enrolled.`);
   const parts = partsOf(fleet, name);
   const found =
+    whileSetUp(fleet, node, parts) ??
     asHost(fleet, node, parts) ??
     asPairNode(fleet, node, parts) ??
     (node.online ? (failure(fleet, name, parts) ?? duty(fleet, node, parts)) : silent(name));
@@ -66,6 +69,18 @@ export function machineState(fleet: FleetSnapshot, name: string): MachineState {
 const silent = (name: string) => is("unreachable", `${name} is not reporting to the controller.`);
 const has = (parts: readonly Part[], wanted: Part["health"]) => parts.some(({ health }) => health === wanted);
 const idsOf = (parts: readonly Part[]): string => formatList(parts.map(({ service }) => service.id));
+
+/** A connected machine of a new cluster or pair has nothing to report yet. */
+function whileSetUp(
+  fleet: FleetSnapshot,
+  { name, online, cluster }: NodeSnapshot,
+  parts: readonly Part[],
+): MachineState | null {
+  // A witness has no parts.
+  const isNew = online && cluster !== null && parts.every(({ service }) => service.isNew);
+  const step = isNew ? setupStepOf(fleet.services, cluster) : undefined;
+  return step === undefined ? null : (diskFailure(fleet, name) ?? { ...is("standby", step), ...setupLabel });
+}
 
 /** Null unless the state of the whole host decides. */
 function asHost(fleet: FleetSnapshot, node: NodeSnapshot, parts: readonly Part[]): MachineState | null {
@@ -110,11 +125,16 @@ const ownerFaults: readonly ServiceCause[] = [
 ];
 const diskFaults: readonly ProblemCode[] = ["disk-stalled", "disk-nearly-full"];
 
-function failure({ problems }: FleetSnapshot, name: string, parts: readonly Part[]): MachineState | null {
+function diskFailure({ problems }: FleetSnapshot, name: string): MachineState | null {
   const disk = problems.find(
     ({ code, severity, nodes }) => severity === "error" && diskFaults.includes(code) && nodes.includes(name),
   );
-  if (disk) return is("failing", disk.message);
+  return disk ? is("failing", disk.message) : null;
+}
+
+function failure(fleet: FleetSnapshot, name: string, parts: readonly Part[]): MachineState | null {
+  const disk = diskFailure(fleet, name);
+  if (disk) return disk;
   const failing = parts.filter(({ health }) => health === "fails");
   const [first] = failing;
   if (first) {

@@ -18,6 +18,15 @@ export const stateLabels: Record<ServiceState, Omit<Condition, "why">> = {
   unknown: { role: "unknown", word: "Unknown" },
 };
 
+export const setupLabel = { role: "active", word: "Setting up" } as const;
+
+export function serviceLabel({
+  state,
+  setupStep,
+}: Pick<Service, "state" | "setupStep">): Omit<Condition, "why"> {
+  return setupStep === undefined ? stateLabels[state] : setupLabel;
+}
+
 /** The services of a cluster or pair, worst first. */
 export function servicesIn(services: readonly Service[], place: string): Service[] {
   return worstServicesFirst(services.filter(({ cluster }) => cluster === place));
@@ -42,7 +51,10 @@ export function placeCondition(services: readonly Service[], place: string): Con
 }
 
 function conditionOf(service: Service): Condition {
-  return { ...stateLabels[service.state], why: service.state === "up" ? null : serviceSentence(service) };
+  return {
+    ...serviceLabel(service),
+    why: service.setupStep ?? (service.state === "up" ? null : serviceSentence(service)),
+  };
 }
 
 /** The service whose `log` belongs beside a problem: that of the unit which its fix reads. */

@@ -64,7 +64,7 @@ function failingHosts({ code, nodes }: Problem, service: Service | undefined): r
 function explainsGroup({ code, severity, nodes, concerns }: Problem, service: Service): boolean {
   const { cause, isPlanned } = service;
   const parts = service.nodes.filter(({ node }) => node === concerns || nodes.includes(node));
-  if (cause === "no-quorum") return code === "no-quorum";
+  if (cause === "no-quorum" || cause === "no-report") return code === "no-quorum";
   if (cause === "node-lost" || (cause === "transition" && !isPlanned))
     return nodeLosses.includes(code) && parts.some(({ health }) => health === "lost");
   const isDiskFault = severity === "error" && diskFaults.includes(code);

@@ -1,6 +1,6 @@
 /** Decides when and how one service is checked from outside, and what the results prove. The controller sends the checks. */
 import { endpointText, groupBy, inSubnet, isIpv4, type Message, parseCidr, render } from "../fleet/index.ts";
-import type { OutsideEvidence, OutsideSummary } from "../services/index.ts";
+import { type OutsideEvidence, type OutsideSummary, unknownNode } from "../services/index.ts";
 import type { BucketTable } from "../wlbs/index.ts";
 import type { CheckResult, Endpoint, OutsideCheck } from "./check.ts";
 import { checkPort, SourcePorts } from "./source-ports.ts";
@@ -231,7 +231,8 @@ export class ServiceChecker {
       this.#sources.set(key, { address: result.source, ports });
     }
     const hostId = table && this.#sources.get(key)?.ports.hostOf(table, sourcePort);
-    return { ...attempt, node: front.policy.hosts.find((host) => host.hostId === hostId)?.node ?? null };
+    const host = front.policy.hosts.find((one) => one.hostId === hostId)?.node;
+    return { ...attempt, node: host ?? (this.#nodes.includes(unknownNode) ? unknownNode : null) };
   }
 
   #votesOf(attempts: readonly Attempt[]): Vote[] {
@@ -298,7 +299,12 @@ export class ServiceChecker {
     const certificates = votes.flatMap(({ node, result: { certificate } }) =>
       certificate ? [{ node, ...certificate }] : [],
     );
-    return { summary: this.#summary(votes, failures.length > 0), failures, certificates };
+    return {
+      summary: this.#summary(votes, failures.length > 0),
+      failures,
+      hasPassed: votes.some(hasPassed),
+      certificates,
+    };
   }
 
   #summary(votes: readonly Vote[], isFailing: boolean): OutsideSummary {
@@ -315,7 +321,7 @@ export class ServiceChecker {
     if (this.#isOnChangeOnly) return summary("unchecked", hint("on-change-only"));
     if (request.kind === "tcp" && isConfigured && endpoints[0]?.port === 3306)
       return summary("passing", hint("mysql"));
-    const uncovered = front ? this.#nodes.filter((node) => !covered.has(node)) : [];
+    const uncovered = front ? this.#nodes.filter((node) => node !== unknownNode && !covered.has(node)) : [];
     if (uncovered.length === 0) return summary("passing");
     return {
       ...summary("passing", hint(front?.rule.affinity === "none" ? "unreached" : "affinity")),

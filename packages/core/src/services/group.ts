@@ -72,6 +72,7 @@ export function judgeGroup(policy: Pair, group: MscsGroup, evidence: PairEvidenc
     ...status,
     nodes,
     ...(record && { ...interruptionOf(record, evidence), ...recordedAt(status, record) }),
+    ...(hasReplicatedDatabase(group) && { needsOwnProof: true }),
     ...(units.length > 0 && { units }),
     ...(log && { log: log.map(outputText) }),
     ...(status.cause === "stalled" && { lagMs: stallLagMs }),

@@ -12,6 +12,7 @@ import { type NodeFailure, withFailingNodes } from "./failing-nodes.ts";
 import { having, ownersOf, servingNodesOf } from "./nodes.ts";
 import { isServed, type OutsideSummary, type Service, type ServiceCause, type Verdict } from "./service.ts";
 import { explain, unknown } from "./status.ts";
+import { isUnreported, unreportedNodes, withObserversVerdict } from "./unreported.ts";
 
 export interface OutsideFailure extends Required<Omit<NodeFailure, "lagMs">> {
   since: number;
@@ -22,6 +23,8 @@ export interface OutsideFailure extends Required<Omit<NodeFailure, "lagMs">> {
 export interface OutsideEvidence {
   summary: OutsideSummary;
   failures: OutsideFailure[];
+  /** The latest check has passed on at least one path. */
+  hasPassed: boolean;
   certificates: (ExpiringCertificate & { node: string })[];
 }
 
@@ -39,10 +42,15 @@ const say = defineMessages({
  * The nodes whose outside checks can change the verdict, and those that are known to fail. The latter are still checked, so that nobody
  * sees old results. `isBlocked`: a service that it uses fails, and so would a request, for longer than that outage.
  */
-export function nodesToCheck(verdict: Verdict, isBlocked: boolean): { serving: string[]; failing: string[] } {
+export function nodesToCheck(
+  verdict: Verdict,
+  tier: Service["tier"],
+  isBlocked: boolean,
+): { serving: string[]; failing: string[] } {
   const { state, cause, nodes } = verdict;
   if (state === "off" || cause === "pending" || (state === "down" && verdict.isPlanned))
     return { serving: [], failing: [] };
+  if (isUnreported(verdict) && !isBlocked) return { serving: unreportedNodes(verdict, tier), failing: [] };
   const isFailing = state === "down" || isBlocked;
   const serving = isFailing ? [] : servingNodesOf(nodes);
   const failing = isFailing ? nodes : having(ownersOf(nodes), "fails");
@@ -57,6 +65,7 @@ export function withOutside(inside: Verdict, evidence: OutsideEvidence, now: num
     "outside-check",
     confirmed.map((failure) => ({ ...failure, lagMs: now - failure.since })),
   );
+  if (isUnreported(verdict)) return withObserversVerdict(verdict, evidence, now);
   // The observers also check the port of a resource that has failed on trial.
   if (inside.cause === "resource-failed" && confirmed.length > 0)
     return { ...verdict, message: say("resource-failed", verdict, inside) };
@@ -78,7 +87,9 @@ export function isSuspectFromOutside(service: Pick<Service, "cause">): boolean {
 }
 
 /** A note on missing checks, for example "not checked from outside". Null unless the service's clients are served. */
-export function coverageText(service: Pick<Service, "state" | "affectsClients" | "outside">): string | null {
+export function coverageText(
+  service: Pick<Service, "state" | "cause" | "affectsClients" | "outside">,
+): string | null {
   if (!isServed(service)) return null;
   const { state, uncovered = [] } = service.outside ?? {};
   if (state === "unchecked" || state === "off") return "not checked from outside";

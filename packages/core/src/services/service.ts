@@ -157,6 +157,8 @@ interface ServiceDetails {
 export interface Verdict extends Status, ServiceDetails {
   nodes: NodeVerdict[];
   interruption?: Interruption;
+  /** A replicated database accepts connections while its commits wait, so only its primary can show that it works. */
+  needsOwnProof?: true;
   /** How long clients had been failing when a running server was found to do no work. */
   lagMs?: number;
   /** By its latest record: when a group that is off began to stop, or when one that runs came online. */
@@ -166,8 +168,10 @@ export interface Verdict extends Status, ServiceDetails {
 export interface Service extends ServiceIdentity, ServiceStatus, ServiceDetails {
   /** When `state` or `affectsClients` last changed, or when this controller started. Epoch milliseconds. */
   since: number;
-  /** A deployment added the service, and it has not served a client yet. */
+  /** A deployment added the service. It is still running, or the service has not served a client yet. */
   isNew: boolean;
+  /** Present while that deployment sets the service up and nothing has failed: what it is waiting for. */
+  setupStep?: string;
   /** The last time that the service was down and came back. Absent if this controller has not seen one. */
   lastOutage?: { startedAt: number; endedAt: number };
   /** The host that a port rule's `log` is from. */
@@ -230,7 +234,11 @@ export function serviceSentence(
   return `${state === "unknown" ? `The state of ${id}` : id} ${verb} ${state}: ${reason}.`;
 }
 
-/** Every client is served, although redundancy may be lost. */
-export function isServed({ state, affectsClients }: Pick<Service, "state" | "affectsClients">): boolean {
-  return state === "up" || (state === "degraded" && !affectsClients);
+/** The nodes report that every client is served, although redundancy may be lost. */
+export function isServed({
+  state,
+  cause,
+  affectsClients,
+}: Pick<Service, "state" | "cause" | "affectsClients">): boolean {
+  return state === "up" || (state === "degraded" && !affectsClients && cause !== "no-report");
 }

@@ -12,6 +12,7 @@ import type {
   ServiceStatus,
   Verdict,
 } from "./service.ts";
+import { mayBeStarting } from "./setup.ts";
 import { down, explain, off, partlyDown, renderStatus, unknown } from "./status.ts";
 import { recoveryMs } from "./uses.ts";
 
@@ -33,6 +34,8 @@ const startMs = 15_000;
 const firstChecksMs = 5_000;
 /** A move or start that takes longer is an outage like any other. */
 const plannedOutageMaxMs = 60_000;
+/** An agent that restarts is back by then, so its silence costs no redundancy. */
+const reconnectMs = 15_000;
 
 const say = defineMessages({
   converging: ({ message }: Verdict) => explain("the hosts are converging", render(message)),
@@ -51,6 +54,8 @@ interface Observation {
   now: number;
   /** Whether a deployment has just added the service. Only read if it is not tracked yet. */
   isNew: boolean;
+  /** What a running deployment of its cluster or pair is waiting for. */
+  deploymentStep?: string | undefined;
 }
 
 interface Result {
@@ -64,7 +69,10 @@ export function track(before: TrackedService | null, observation: Observation): 
   const holdMs = holdMsOf(before.service, verdict);
   const heldSince = holdMs > 0 ? (before.heldSince ?? now) : now;
   if (holdMs > 0 && now - heldSince < holdMs)
-    return { tracked: { ...before, service: whileHeld(before.service, verdict), heldSince }, changes: [] };
+    return {
+      tracked: { ...before, service: whileHeld(before.service, observation), heldSince },
+      changes: [],
+    };
   const result: Result = { tracked: before, changes: [] };
   const missed = missedInterruption(before, verdict, now);
   if (missed) enter(result, observation, missed);
@@ -129,10 +137,12 @@ function servesAny({ state }: ServiceStatus): boolean {
 }
 
 function serviceOf(
-  { identity, verdict }: Observation,
-  { state, cause, reason, fix, repair, affectsClients, isPlanned }: ServiceStatus,
+  { identity, verdict, deploymentStep }: Observation,
+  status: ServiceStatus,
   { since, isNew }: Pick<Service, "since" | "isNew">,
 ): Service {
+  const { state, cause, reason, fix, repair, affectsClients, isPlanned } = status;
+  const isDeploying = isNew && deploymentStep !== undefined;
   const hasServed =
     state === "up" ||
     (state === "degraded" &&
@@ -147,7 +157,8 @@ function serviceOf(
     affectsClients,
     isPlanned,
     since,
-    isNew: isNew && !hasServed,
+    isNew: isDeploying || (isNew && !hasServed),
+    ...(isDeploying && mayBeStarting(status) && { setupStep: deploymentStep }),
     nodes: verdict.nodes.map(renderNode),
     ...(verdict.units && { units: verdict.units }),
     ...(verdict.log && { log: verdict.log }),
@@ -164,8 +175,11 @@ function isConvergenceGap({ cause }: Verdict): boolean {
 }
 
 /** A service that is off is only held while it starts, so its reason and fix no longer apply. */
-function whileHeld(service: Service, { cause }: Verdict): Service {
-  if (service.state !== "off") return service;
+function whileHeld(held: Service, { verdict: { cause }, deploymentStep }: Observation): Service {
+  const { setupStep, ...service } = held;
+  if (setupStep !== undefined)
+    return deploymentStep === undefined ? service : { ...held, setupStep: deploymentStep };
+  if (service.state !== "off") return held;
   return {
     ...service,
     ...renderStatus(off(cause === "transition" ? cause : service.cause, say("starting"))),
@@ -175,6 +189,9 @@ function whileHeld(service: Service, { cause }: Verdict): Service {
 /** How long the verdict must last before it replaces the current state. */
 function holdMsOf(current: Service, verdict: Verdict): number {
   if (current.affectsClients) return 0;
+  const isOnlySeenFromOutside =
+    verdict.cause === "no-report" && verdict.state === "degraded" && !verdict.affectsClients;
+  if (isOnlySeenFromOutside && current.state === "unknown") return reconnectMs;
   if (current.cause === "unchecked" && verdict.cause === "transition") return firstChecksMs;
   // A start interrupts no client.
   if (current.state === "off" && verdict.cause === "transition" && verdict.isPlanned)

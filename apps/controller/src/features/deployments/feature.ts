@@ -32,7 +32,7 @@ let jsonSchema: object | undefined;
 
 export async function startDeployments(
   base: Base,
-  { secrets, nodes, services: { verifier }, controllers, jobs: { runner } }: Uses,
+  { secrets, nodes, services: { verifier, monitor }, controllers, jobs: { runner } }: Uses,
 ): Promise<DeploymentsFeature> {
   const { hub, bundles } = nodes;
   const { clusterSecrets, namedSecrets, bundleMutex } = secrets;
@@ -60,6 +60,7 @@ export async function startDeployments(
       "policies from an earlier version are active; apply the fleet file again",
     );
   runner.register(rollouts);
+  monitor.deploymentStepOf = (cluster) => rollouts.stepOf(cluster);
   await importLegacyRollouts(base.db);
   const options = { ...base, applier, runner };
   const services = {

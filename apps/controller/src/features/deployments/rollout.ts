@@ -192,6 +192,15 @@ export class Rollouts implements JobKind {
     );
   }
 
+  /** What the oldest running deployment of a cluster or pair is waiting for. */
+  stepOf(cluster: string): string | undefined {
+    for (const { row, isHeld } of this.#jobs()) {
+      const step = row.steps.find((one) => isUnfinished(one) && one.clusters.includes(cluster));
+      if (step && !isHeld) return render(this.#lanes.get(step)?.status ?? say("starting"));
+    }
+    return undefined;
+  }
+
   /** A bundle was sent, accepted or refused within the last second. */
   isBusy(): boolean {
     return this.#options.clock.monotonicMs() - this.#deliveredMs < 1_000;

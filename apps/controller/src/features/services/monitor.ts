@@ -62,6 +62,8 @@ export class ServiceMonitor {
   readonly onChange = new Hook<[change: ServiceChange]>();
   /** Anything about a service has changed, such as the state of one of its nodes. */
   readonly onUpdate = new Hook<[]>();
+  /** What a running deployment of a cluster or pair is waiting for. The feature `deployments` sets it. */
+  deploymentStepOf: (cluster: string) => string | undefined = () => undefined;
   readonly #options: Options;
   #applied: AppliedPlan | null;
   #places = new Map<string, Place>();
@@ -187,7 +189,7 @@ export class ServiceMonitor {
     for (const place of places) if (place.stamp !== this.#stampOf(place, now)) this.#judge(place, now);
   }
 
-  #stampOf({ nodes, policy }: Place, now: number): string {
+  #stampOf({ nodes, policy, services }: Place, now: number): string {
     const { live } = this.#options;
     const lateMs = "rules" in policy ? lateHostMs : missedReportsMs;
     let [changedAt, fresh, late] = [0, 0, 0];
@@ -198,7 +200,8 @@ export class ServiceMonitor {
       fresh += 1;
       if (now - node.statusAt > lateMs) late += 1;
     }
-    return `${changedAt} ${fresh} ${late}`;
+    const step = services.some(({ service }) => service.isNew) && this.deploymentStepOf(policy.cluster);
+    return `${changedAt} ${fresh} ${late} ${step}`;
   }
 
   /** Returns true if the plan has changed, in which case every place was judged. */
@@ -266,7 +269,10 @@ export class ServiceMonitor {
 
   #withOutside(inside: Verdict, { identity, used, now }: Omit<Judgment, "own">): Verdict {
     const isBlocked = used.some(({ state, affectsClients }) => affectsClients || state === "off");
-    const evidence = this.#options.outside.evidence(identity.id, nodesToCheck(inside, isBlocked));
+    const evidence = this.#options.outside.evidence(
+      identity.id,
+      nodesToCheck(inside, identity.tier, isBlocked),
+    );
     return evidence ? withOutside(inside, evidence, now) : inside;
   }
 
@@ -281,7 +287,9 @@ export class ServiceMonitor {
     const index = place.services.findIndex(({ service }) => service.id === identity.id);
     const before = place.services[index] ?? null;
     const verdict = { ...withUses(own, used, now), ...(this.#pooled.has(identity.id) && pooled) };
-    const { tracked, changes } = track(before, { identity, verdict, now, isNew });
+    const deploymentStep =
+      (before?.service.isNew ?? isNew) ? this.deploymentStepOf(identity.cluster) : undefined;
+    const { tracked, changes } = track(before, { identity, verdict, now, isNew, deploymentStep });
     // `track` always builds its keys in the same order, and sorting them would cost five times as much as judging.
     const isSame = before && JSON.stringify(before.service) === JSON.stringify(tracked.service);
     const entry = { ...tracked, identity, own, service: isSame ? before.service : tracked.service };

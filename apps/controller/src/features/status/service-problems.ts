@@ -9,7 +9,22 @@ import {
   problemCodes,
   serviceKey,
 } from "@bulkhead/core/problems";
-import { type Service, serviceSentence } from "@bulkhead/core/services";
+import { type Service, serviceSentence, setupStepOf } from "@bulkhead/core/services";
+
+/** A new cluster or pair has these until it has formed. */
+const whileForming: readonly ProblemCode[] = [
+  "pair-not-reporting",
+  "pacemaker-not-responding",
+  "no-quorum",
+  "node-unclean",
+  "not-protected",
+  "protection-unverified",
+  "standby-not-ready",
+  "network-down",
+  "host-waiting",
+  "host-converging",
+  "alone",
+];
 
 /** Puts the services' problems first, and drops those of `others` that they make redundant. */
 export function withServiceProblems(
@@ -24,10 +39,21 @@ export function withServiceProblems(
     return code === null ? [] : problemOf(service, code, victims.get(service.id));
   });
   const certificates = services.flatMap((service) => certificateProblems(service, now));
-  return [...problems, ...certificates, ...others.filter((problem) => !isRedundant(problem, troubled))];
+  const starting = new Set(
+    troubled.flatMap(({ cluster, setupStep }) => (setupStep === undefined ? [] : cluster)),
+  );
+  const forming = new Set([...starting].filter((cluster) => setupStepOf(services, cluster) !== undefined));
+  const isExpected = ({ code, place }: Problem): boolean =>
+    forming.has(place.name) && whileForming.includes(code);
+  return [
+    ...problems,
+    ...certificates,
+    ...others.filter((problem) => !isRedundant(problem, troubled) && !isExpected(problem)),
+  ];
 }
 
 function codeOf(service: Service, others: readonly Problem[], now: number): ProblemCode | null {
+  if (service.setupStep !== undefined) return null;
   if (service.rootCause !== undefined) return service.state === "unknown" ? null : "service-dependency";
   if (service.cause === "unconfirmed") return "service-unconfirmed";
   return service.tier === "wlbs" ? ruleCode(service, others, now) : groupCode(service);
@@ -51,10 +77,11 @@ function ruleCode(service: Service, others: readonly Problem[], now: number): Pr
   return service.isPlanned || missingNodes(service).every(isReported) ? null : "service-at-risk";
 }
 
-/** An unknown group and a missing standby are problems of the pair. */
+/** An unknown group, a silent node and a missing standby are problems of the pair. */
 function groupCode({ state, cause, isPlanned, isNew, affectsClients }: Service): ProblemCode | null {
   if (cause === "probe-on-trial" || cause === "probe-unable") return "service-unchecked";
-  if (state === "unknown" || cause === "redundancy") return null;
+  if (state === "unknown" || cause === "redundancy" || (cause === "no-report" && !affectsClients))
+    return null;
   if (isPlanned) return cause === "transition" ? "group-pending" : "group-stopped";
   if (!affectsClients) return "service-at-risk";
   if (isNew) return "service-never-up";
