@@ -10,7 +10,7 @@ export const unknownNode = "(unknown)";
 
 function saying(finding: string, inside: Verdict): ReturnType<typeof explain> {
   const own = render(inside.message);
-  return explain(`${finding}, and ${own.reason}`, own);
+  return explain(`${finding}; ${own.reason}`, own);
 }
 
 const say = defineMessages({
