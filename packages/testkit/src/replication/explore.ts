@@ -50,6 +50,9 @@ function recoveriesOf(setup: Setup): Recovery[] {
     serves(node, peer) && node.offer === "reached" && peer.grant === "reached";
   const canWin: Test = ({ term, isTermAgreed, openTerm, hasWon }) =>
     !hasWitness || (isTermAgreed && (term === openTerm || hasWon));
+  // Not after a forced promotion of its peer, whose data the admin has chosen.
+  const canResume = ({ isTermStored, standing, role }: SimNode): boolean =>
+    isTermStored || (hasWitness && standing === "shared" && role !== "primary");
   const needsNoAdmin = (node: SimNode, peer: SimNode): boolean =>
     ![node, peer].some(({ standing }) => standing === "forced") ||
     ![node, peer].some(({ standing }) => standing === "sole");
@@ -74,8 +77,7 @@ function recoveriesOf(setup: Setup): Recovery[] {
         node.published !== null &&
         (canWin(node, peer) || node.standing === "sole") &&
         ((node.standing === "replica" && node.grant === "reached") ||
-          node.isTermStored ||
-          (hasWitness && node.standing === "shared" && node.role !== "primary") ||
+          (canResume(node) && peer.standing !== "forced") ||
           (node.server === "writable" && !node.isInterrupted)),
       through: ["usual", "witness"],
       goal: setup.isStrict ? isPrimary : serves,
