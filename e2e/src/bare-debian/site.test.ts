@@ -309,7 +309,7 @@ describe.skipIf(!hasRelease)(suite, () => {
     it("the replica continues with the witness after both nodes have lost power", async () => {
       await returnOnlyReplica();
       for (const node of pair)
-        expect(await sh(node, "findmnt -no SOURCE /run/resource-agents")).toBe("bulkhead");
+        expect(await sh(node, "findmnt -no SOURCE /run/resource-agents")).toBe("bulkhead\n");
     });
 
     it("the database is restored to a point in time", async () => {
