@@ -206,7 +206,7 @@ query_wait_timeout = 10
     expect(await queryAll()).toEqual(served);
   });
 
-  it("are resumed without crashing PgBouncer while a pause still waits for a transaction", async () => {
+  async function pauseBesideTransaction() {
     const [first = ""] = names;
     void sql(first, "select pg_sleep(30)").catch(String);
     await until(async () =>
@@ -216,10 +216,21 @@ query_wait_timeout = 10
     );
     const session = new PoolSession(record());
     await session.run(request("open"));
-    const pause: Promise<PoolReport> = session.run(request("pause", { finishMs: 2_000 }));
+    const pause: Promise<PoolReport> = session.run(request("pause"));
     await untilOnlyListed(first);
+    return { session, pause };
+  }
+
+  it("count as paused while they are idle, and another one's transaction holds up the pause", async () => {
+    const { session, pause } = await pauseBesideTransaction();
+    expect((await pause).transactions).toHaveLength(1);
+    await session.run(request("close"));
+  });
+
+  it("are resumed without crashing PgBouncer while a pause still waits for a transaction", async () => {
+    const { session, pause } = await pauseBesideTransaction();
     await undo(record());
-    await pause;
+    await expect(pause).rejects.toThrow("PgBouncer did not pause");
     expect(await queryAll()).toEqual(served);
     await session.run(request("close"));
   });
