@@ -24,8 +24,8 @@ const presets = [
   { name: "default", net: 50, goalMs: 1_500 },
   { name: "virtual", net: 52, goalMs: 4_000 },
 ] as const;
-/** A VRRP backup of priority 101 takes over after this many intervals. */
-const vrrpIntervals = 3 + (256 - 101) / 256;
+/** A VRRP backup of priority 100 takes over after this many intervals. */
+const vrrpIntervals = 3 + (256 - 100) / 256;
 
 interface Host {
   name: string;
@@ -103,7 +103,8 @@ async function measure(context: Context, { name, net, goalMs }: (typeof presets)
   const heartbeat = heartbeats[name];
   const intervalS = Math.round((heartbeat.periodMs * heartbeat.tolerance) / vrrpIntervals / 10) / 100;
   const cluster = await addCluster(context, { net, hostCount: 3, heartbeat, isDirect: true });
-  const vrrp = await addVrrp(context, { net: net + 1, hostCount: 3, intervalS });
+  // Two backups can both become master for a moment, which breaks a retry.
+  const vrrp = await addVrrp(context, { net: net + 1, hostCount: 2, intervalS });
   const [master] = vrrp;
   if (!master) throw new Error("There is no VRRP host.");
   const [own, other] = [await startClient(net, cluster.hosts), await startClient(net + 1, vrrp)];
