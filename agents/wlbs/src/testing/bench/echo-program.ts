@@ -1,13 +1,20 @@
 /**
  * Benchmark helper: one host's service. Echoes each datagram on UDP 5300 with the host's name appended, and answers
  * each line on TCP 5301 with its name. Runs as a separate process, so that killing the agent closes no connections.
+ * SIGUSR2 drops them all, as a reboot would.
  */
 import { createSocket } from "node:dgram";
-import { createServer } from "node:net";
+import { createServer, type Socket } from "node:net";
 
 const [name = ""] = process.argv.slice(2);
 
+const sockets = new Set<Socket>();
+process.on("SIGUSR2", () => {
+  for (const socket of sockets) socket.resetAndDestroy();
+});
+
 const server = createServer({ noDelay: true }, (socket) => {
+  sockets.add(socket.on("close", () => sockets.delete(socket)));
   socket.on("data", () => socket.write(`${name}\n`));
   socket.on("error", () => socket.destroy());
 });

@@ -32,10 +32,17 @@ interface Host {
   namespace: Namespace;
 }
 
-async function startClient(net: number, hosts: readonly Host[]): Promise<{ client: Program; end(): void }> {
-  const programs: Program[] = [];
+interface Site {
+  client: Program;
+  /** By host name. */
+  servers: Map<string, Program>;
+  end(): void;
+}
+
+async function startSite(net: number, hosts: readonly Host[]): Promise<Site> {
+  const servers = new Map<string, Program>();
   for (const { namespace, name } of hosts)
-    programs.push(await startReady(namespace, [process.execPath, file("echo-program.ts"), name]));
+    servers.set(name, await startReady(namespace, [process.execPath, file("echo-program.ts"), name]));
   const address = `10.${net}.0.199`;
   const namespace = await addNamespace(`h${net}-client`, [address]);
   const client = await startReady(namespace, [
@@ -45,14 +52,14 @@ async function startClient(net: number, hosts: readonly Host[]): Promise<{ clien
     address,
   ]);
   const end = (): void => {
-    for (const program of [...programs, client]) program.kill("SIGKILL");
+    for (const program of [...servers.values(), client]) program.kill("SIGKILL");
     for (const one of [namespace, ...hosts.map((host) => host.namespace)]) removeNamespace(one);
   };
-  return { client, end };
+  return { client, servers, end };
 }
 
 /** The times from the death until each of the host's clients has its response. Throws if a connection to another host breaks. */
-async function loseHost(client: Program, dead: Host, kill: () => void): Promise<number[]> {
+async function loseHost({ client, servers }: Site, dead: Host, kill: () => void): Promise<number[]> {
   await client.ask({ verb: "open", count: 60 });
   await pause(Math.random() * 500);
   const since = strike(dead.namespace, kill);
@@ -60,6 +67,7 @@ async function loseHost(client: Program, dead: Host, kill: () => void): Promise<
     respondedAt: (number | null)[];
     open: number;
   };
+  servers.get(dead.name)?.kill("SIGUSR2");
   if (respondedAt.length === 0 || respondedAt.includes(null))
     throw new Error(`A client of ${dead.name} got no response.`);
   const { kept } = await client.ask({ verb: "check" });
@@ -68,10 +76,10 @@ async function loseHost(client: Program, dead: Host, kill: () => void): Promise<
   return respondedAt.map((at) => (at ?? 0) - since);
 }
 
-async function ourRound(cluster: Cluster, client: Program, round: number): Promise<number[]> {
+async function ourRound(cluster: Cluster, site: Site, round: number): Promise<number[]> {
   const dead = cluster.hosts[round % cluster.hosts.length];
   if (!dead) throw new Error("There is no host.");
-  const times = await loseHost(client, dead, () => dead.agent?.kill("SIGKILL"));
+  const times = await loseHost(site, dead, () => dead.agent?.kill("SIGKILL"));
   wipe(cluster, dead);
   cable(dead.namespace, "up");
   startAgent(cluster, dead);
@@ -84,9 +92,9 @@ async function ourRound(cluster: Cluster, client: Program, round: number): Promi
 async function vrrpRound(
   context: Context,
   { net, master }: { net: number; master: VrrpHost },
-  client: Program,
+  site: Site,
 ): Promise<number[]> {
-  const times = await loseHost(client, master, () => killVrrp(context, master));
+  const times = await loseHost(site, master, () => killVrrp(context, master));
   wipeVrrp(context, net, master);
   cable(master.namespace, "up");
   const before = master.masterSince.length;
@@ -107,15 +115,15 @@ async function measure(context: Context, { name, net, goalMs }: (typeof presets)
   const vrrp = await addVrrp(context, { net: net + 1, hostCount: 2, intervalS });
   const [master] = vrrp;
   if (!master) throw new Error("There is no VRRP host.");
-  const [own, other] = [await startClient(net, cluster.hosts), await startClient(net + 1, vrrp)];
+  const [own, other] = [await startSite(net, cluster.hosts), await startSite(net + 1, vrrp)];
   for (const host of vrrp) startVrrp(context, host);
   await converge(cluster);
   await until("the first host is master", () => master.masterSince.length > 0);
   await pause(3_000);
   const [ours, theirs]: [number[][], number[]] = [[], []];
   for (let round = 1; round <= (context.isQuick ? 3 : 9); round += 1) {
-    ours.push(await ourRound(cluster, own.client, round));
-    theirs.push(mean(await vrrpRound(context, { net: net + 1, master }, other.client)));
+    ours.push(await ourRound(cluster, own, round));
+    theirs.push(mean(await vrrpRound(context, { net: net + 1, master }, other)));
     context.progress(
       `${name}, round ${round}: ours ${Math.round(mean(ours.at(-1) ?? []))} ms, keepalived ${Math.round(theirs.at(-1) ?? 0)} ms`,
     );
