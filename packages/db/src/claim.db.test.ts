@@ -1,7 +1,7 @@
 /** The claim on a real server: acquisition, handover and broken connections. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { afterAll, beforeAll, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, expect, it, onTestFinished, vi } from "vitest";
 import { type Claim, type ClaimOptions, claimDatabase, type Holder, openDatabase } from "./index.ts";
 import { startTestServer, type TestDatabase, type TestServer } from "./testing/database.ts";
 
@@ -47,6 +47,20 @@ it("reacquires the claim when its connection breaks", async () => {
   await breakSessions(database);
   await vi.waitFor(() => expect(onRetaken).toHaveBeenCalledOnce(), 10_000);
   expect(await claimDatabase(database.url, quiet)).toHaveProperty("who");
+  await claim.release();
+  await database.close();
+});
+
+it("confirms the claim after steps of the wall clock, without waiting for the next keepalive", async () => {
+  const database = await server.fresh();
+  const claim = await claimed(database.url, { silenceMs: 600_000 });
+  const now = vi.spyOn(Date, "now").mockReturnValue(Date.now() + 3_600_000);
+  onTestFinished(() => now.mockRestore());
+  expect(claim.isRecent()).toBe(false);
+  const confirmed = claim.confirm();
+  now.mockReturnValue(Date.now() + 3_600_000);
+  await confirmed;
+  expect(claim.isRecent()).toBe(true);
   await claim.release();
   await database.close();
 });

@@ -96,6 +96,8 @@ interface Session {
   /** The backend's PID and start time, because PIDs are reused. */
   backend: string;
   beat: NodeJS.Timeout;
+  /** The keepalive query that has no response yet. */
+  pending: Promise<void> | null;
 }
 
 class ClaimHolder implements Claim {
@@ -155,13 +157,16 @@ class ClaimHolder implements Claim {
 
   async confirm(): Promise<void> {
     // During a long outage, fail requests immediately instead of letting them pile up.
-    const begin = this.#fault === null ? Date.now() : this.#heardAt;
-    for (const until = begin + confirmWithinMs; !this.#isSure; await sleep(retryMs / 5)) {
+    const waitedMs = this.#fault === null ? 0 : Date.now() - this.#heardAt;
+    // A step of the wall clock puts the claim in doubt, but must not use up the time to confirm it.
+    const until = performance.now() + confirmWithinMs - waitedMs;
+    while (!this.#isSure) {
       if (this.#isLost) throw new Error(takenOverMessage);
-      if (Date.now() >= until)
+      if (performance.now() >= until)
         throw new Error(
           "Could not confirm that this controller still holds the database lock; nothing was changed.",
         );
+      await Promise.race([sleep(retryMs / 5), ...(this.#session ? [this.#keepalive(this.#session)] : [])]);
     }
   }
 
@@ -210,28 +215,32 @@ class ClaimHolder implements Claim {
 
   /** Sends ten keepalive queries per idle session timeout. */
   #keep(client: pg.Client, backend: string): void {
-    let isAnswered = true;
     const beat = setInterval(() => {
-      this.#missedBeats = isAnswered ? 0 : this.#missedBeats + 1;
-      if (!isAnswered) return;
-      isAnswered = false;
-      const sentAt = Date.now();
-      readState(client).then(
-        ({ isReadOnly }) => {
-          // Another host in the URL may be the primary now.
-          if (isReadOnly) return this.#broken(client);
-          isAnswered = true;
-          this.#missedBeats = 0;
-          this.#heardAt = sentAt;
-        },
-        () => this.#broken(client),
-      );
+      this.#missedBeats = session.pending ? this.#missedBeats + 1 : 0;
+      void this.#keepalive(session);
     }, this.#silenceMs / 10);
     beat.unref();
-    this.#session = { client, backend, beat };
+    const session: Session = { client, backend, beat, pending: null };
+    this.#session = session;
     this.#heardAt = Date.now();
     this.#missedBeats = 0;
     client.on("end", () => this.#broken(client));
+  }
+
+  /** Sends a query, unless the previous one is still waiting for its response. */
+  #keepalive(session: Session): Promise<void> {
+    const sentAt = Date.now();
+    session.pending ??= readState(session.client).then(
+      ({ isReadOnly }) => {
+        // Another host in the URL may be the primary now.
+        if (isReadOnly) return this.#broken(session.client);
+        session.pending = null;
+        this.#missedBeats = 0;
+        this.#heardAt = sentAt;
+      },
+      () => this.#broken(session.client),
+    );
+    return session.pending;
   }
 
   #broken(client: pg.Client): void {
