@@ -115,6 +115,20 @@ describe.skipIf(!canRunNodes)("replicated PostgreSQL after a bad history", { tim
     for (const node of [primary, replica]) expect(await sql(node, "SHOW wal_keep_size")).toBe("128MB");
   });
 
+  it("doesn't copy a replica that still has its own WAL to replay", { tags: "long" }, async () => {
+    await sql(replica, "SELECT pg_wal_replay_pause()");
+    await sql(primary, "SELECT pg_logical_emit_message(false, '', ''), pg_switch_wal();".repeat(12));
+    await commit();
+    await change("CHECKPOINT");
+    const oldest = "SELECT min(name) FROM pg_ls_waldir() WHERE name ~ '^[0-9A-F]{24}$'";
+    expect((await sql(primary, oldest)) > (await sql(replica, oldest))).toBe(true);
+    await sql(primary, "SELECT pg_terminate_backend(pid) FROM pg_stat_replication");
+    await afterChecks(async () => (await copies()) || replica.attribute("needs")).toMatch(/receives no WAL/);
+    await sql(replica, "SELECT pg_wal_replay_resume()");
+    await expectEveryCommit();
+    expect(await copies()).toBe(0);
+  });
+
   it("promotes the primary again after a power cut that has set nothing back", { tags: "long" }, async () => {
     await commit();
     await cutPower();

@@ -1,6 +1,6 @@
 # The background job that makes a node a replica of the running primary: it follows
 # the new timeline, is rewound, or is copied. The next check starts the server.
-# State files: advice need since-rewind
+# State files: advice need since-rewind since-segment value-segment
 
 primary_connection=''
 # Why the primary refused an ordinary connection.
@@ -118,11 +118,16 @@ compare_timelines() {
 
 # A replica that does not reconnect is copied again only if the WAL that it needs is gone.
 find_missing_wal() {
-  local needed
+  local needed is_stuck=''
   [ "$slot_status" != missing ] || ask_primary "$create_slot"
   [ "$slot_status" != lost ] || history=broken
-  is_our_server || return
+  [ "$history" != broken ] && is_our_server || return
+  read_standby_status
   needed=$(titles 'startup .*[0-9A-F]{24}' | grep -oE '[0-9A-F]{24}' | cut -c 9-)
+  # It asks the primary only after it has replayed its own WAL, which can be older than the primary's. Until it is consistent, it cannot say so.
+  ! lasts segment 2000 "$postmaster:$needed" || is_stuck=yes
+  [ "$is_settled" = t ] || [ -n "$is_stuck" ] || retry_later
+  [ "$is_settled" != f ] || return
   [ -z "$needed" ] || [ $((0x$needed)) -ge $((0x$oldest_segment)) ] || history=broken
 }
 
