@@ -7,6 +7,7 @@ import {
   conditionsOf,
   decider,
   factVariable,
+  firstSteps,
   type Observations,
   type Rule,
   rules,
@@ -20,7 +21,7 @@ const directory = join(import.meta.dirname, "../ocf/replicated");
 const source = ["../replicated-postgresql", ...readdirSync(directory).filter((name) => name !== "rules.sh")]
   .map((name) => readFileSync(join(directory, name), "utf8"))
   .join("\n");
-const conclusions = ["right", "peerGrant"];
+const conclusions = ["right", "peerGrant", "advice"];
 const observed = (rule: Rule<string>) => conditionsOf(rule).filter(({ fact }) => !conclusions.includes(fact));
 const conditions = Object.values<readonly Rule<string>[]>(rules).flat().flatMap(observed);
 const facts = [...new Set(conditions.map(({ fact }) => fact))];
@@ -32,6 +33,11 @@ it("has the current rules", async () => {
 it("defines every step and every fact", () => {
   expect(steps.filter((step) => !source.includes(`\n${step}() {`))).toEqual([]);
   expect(facts.map(factVariable).filter((name) => !new RegExp(`${name}=[^']`).test(source))).toEqual([]);
+});
+
+it("has a sentence for every advice", () => {
+  const codes = Object.keys(firstSteps).filter((code) => code !== "none");
+  expect(codes.filter((code) => !new RegExp(`${code}( |\\))`).test(source))).toEqual([]);
 });
 
 it.each(Object.keys(rules).filter((name) => !conclusions.includes(name)) as Call[])(

@@ -203,10 +203,10 @@ explain_commits() {
     waits="PostgreSQL on $me does not respond. Check the node's load and its disk."
   elif [ "$logins" != unknown ]; then
     waits="PostgreSQL on $me refuses new connections: $silence. Check its log."
-  elif [ "$fact_offer:$fact_term" = revoked:agreed ]; then
-    waits="Commits are waiting, because $peer does not respond and the witness has not let $me continue alone. Check that $me reaches the witness on TCP port $term_port."
-  elif [ "$fact_offer" = revoked ]; then
-    waits="Commits are waiting, because $peer does not respond and has not been fenced. If it is powered off, run: bulkhead mscs confirm-off $pair:$peer"
+  elif [ "$fact_advice" = reach_witness ]; then
+    waits="Commits are waiting, because $peer does not respond and the witness has not let $me continue alone. Check that $me reaches the witness on TCP port $term_port, and start $peer."
+  elif [ "$fact_advice" = start_or_confirm ]; then
+    waits="Commits are waiting, because $peer does not respond and has not been fenced. Start it, or restore its network. If it is powered off and must stay off, run: bulkhead mscs confirm-off $pair:$peer"
     advise confirmOff "$waits"
   elif [ "$OCF_RESKEY_strict:$fact_awaited" = yes:nobody ]; then
     waits="Commits are waiting, because strict mode needs the replica on $peer. Bring it back, or remove strict from the fleet file."

@@ -119,25 +119,27 @@ explain_unstartable() {
 
 # Sets $need if only an admin can give this node the right to be promoted.
 explain_wait() {
-  local restored="for example because it was restored from a snapshot"
-  case "$fact_right:$standing:$peer_standing:$fact_peer_wal" in
-    set_back:*:unknown | set_back:*:same | set_back:*:shorter | set_back:*:earlier_timeline)
-      mention_promotion "$me lacks commits that the witness knows of, $restored. Start $peer with its newest data. If that data is lost for good"
-      return
-      ;;
-    set_back:* | no:replica:replica:later_timeline | no:replica:replica:longer)
-      need="$me has older data than $peer, $restored. It waits for $peer to take over."
-      return
-      ;;
-    no:shared:sole:earlier_timeline | no:shared:shared:earlier_timeline | no:replica:replica:earlier_timeline | no:replica:replica:shorter)
-      offer_promotion "$peer has older data than $me, $restored. To continue with the data on $me"
-      return
-      ;;
-  esac
-  case "$fact_right:$standing:$peer_standing" in
-    diverged:*) need="Both nodes have accepted commits that the other lacks. Choose one with: bulkhead mscs promote $target --to NODE. The other's data is kept." ;;
-    no:none:none) explain_first_start ;;
-    no:*) explain_missing_data ;;
+  local restored="for example because it was restored from a snapshot" start="Start $peer, or restore its network."
+  local choose="bulkhead mscs promote $target --to NODE. The other's data is kept."
+  case "$fact_advice" in
+    await_newer_peer) need="$me has older data than $peer, $restored. It waits for $peer to take over." ;;
+    start_peer) mention_promotion "$peer may have commits that $me lacks, so $me waits for it. $start If its data is lost for good" ;;
+    start_newer_peer)
+      mention_promotion "$me lacks commits that the witness knows of, $restored. Start $peer with its newest data. If that data is lost for good" ;;
+    start_first_peer) need="$me waits for $peer, to see which of them has the database. $start" ;;
+    start_only_copy) need="$me has no usable copy of the database, so it needs $peer. $start" ;;
+    start_witness)
+      need="$peer may have commits that $me lacks, and the witness, which knows, does not answer. Start the witness and $peer, or restore their network. The witness is enough if $me has every commit." ;;
+    mount_own_disk) need="$me has no usable copy of the database. If its disk is not mounted, mount it. Otherwise it needs $peer." ;;
+    mount_peer_disk)
+      mention_promotion "$peer had the newest data, but no longer has it. If its disk is not mounted, mount it. If that data is lost for good" ;;
+    create_database) need="Neither node has a database in $data. Create one with initdb on one of them." ;;
+    clear_directory) need="$data on $me is not empty, but holds no database. Correct dataDir in the fleet file, or move the files away." ;;
+    promote_newer) offer_promotion "$peer has older data than $me, $restored. To continue with the data on $me" ;;
+    promote_backup) offer_promotion "$data on $me is a standby or a backup, so it may be incomplete. To use it anyway" ;;
+    promote_replaced) offer_promotion "$data on $me was replaced, for example by a backup. To use it instead of the data on $peer" ;;
+    choose_diverged) need="Both nodes have accepted commits that the other lacks. Choose one with: $choose" ;;
+    choose_first) need="Both nodes have a database, so neither was changed. Choose the one to use with: $choose" ;;
   esac
 }
 
@@ -149,38 +151,6 @@ mention_promotion() {
 offer_promotion() {
   need="$1, run: bulkhead mscs promote $target --to $me"
   advice=promote advised=$need
-}
-
-explain_first_start() {
-  case "$content:$peer_content" in
-    data:data | standby:standby | standby:empty | standby:missing)
-      need="Both nodes have a database, so neither was changed. Choose the one to use with: bulkhead mscs promote $target --to NODE. The other's data is kept."
-      [ "$content" = data ] || offer_promotion "$data on $me is a standby or a backup, so it may be incomplete. To use it anyway"
-      ;;
-    missing:missing) need="Neither node has a database in $data. Create one with initdb on one of them." ;;
-    unknown:*) need="$data on $me is not empty, but holds no database. Correct dataDir in the fleet file, or move the files away." ;;
-  esac
-}
-
-explain_missing_data() {
-  case "$peer_standing:$standing:$content" in
-    sole:* | forced:* | shared:replica:* | shared:stale:* | shared:damaged:*) ;;
-    absent:none:*) need="$me waits for $peer, to see which of them has the database. Start $peer." ;;
-    *:damaged:* | *:none:missing | *:none:empty | *:none:unknown)
-      need="$me has no usable copy of the database. If its disk is not mounted, mount it. Otherwise it needs $peer." ;;
-    *:none:*) offer_promotion "$data on $me was replaced, for example by a backup. To use it instead of the data on $peer" ;;
-    absent:*) explain_absent_peer ;;
-    *) mention_promotion "$peer had the newest data, but no longer has it. If its disk is not mounted, mount it. If that data is lost for good" ;;
-  esac
-}
-
-explain_absent_peer() {
-  case "$fact_term:$fact_witness" in
-    agreed:silent | stored:silent)
-      need="$peer may have commits that $me lacks, and the witness, which knows, does not answer. Start the witness and $peer. The witness is enough if $me has every commit."
-      ;;
-    *) mention_promotion "$peer may have commits that $me lacks, so $me waits for it. Start $peer. If its data is lost for good" ;;
-  esac
 }
 
 # Prints what a forced promotion would lose, or nothing if this node has no data to promote.

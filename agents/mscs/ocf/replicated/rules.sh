@@ -1,6 +1,6 @@
 # Generated from packages/core/src/mscs/replication. Don't edit it: see docs/contributing.md.
 
-decision='' fact_peer_grant='' fact_right=''
+decision='' fact_peer_grant='' fact_right='' fact_advice=''
 
 # decide CALL: sets $decision to the next step or to an outcome.
 decide() {
@@ -8,6 +8,8 @@ decide() {
   fact_peer_grant=$decision
   rules_right
   fact_right=$decision
+  rules_advice
+  fact_advice=$decision
   "rules_$1"
 }
 
@@ -43,6 +45,35 @@ rules_right() {
   case "$fact_content:$fact_peer_content" in data:empty | data:missing | data:standby) decision='yes'; return ;; esac
   case "$fact_content:$fact_peer_content" in empty:empty | empty:missing) decision='yes'; return ;; esac
   decision='no'
+}
+
+rules_advice() {
+  case "$fact_role:$fact_offer:$fact_term" in primary:revoked:agreed) decision='reach_witness'; return ;; esac
+  case "$fact_role:$fact_offer" in primary:revoked) decision='start_or_confirm'; return ;; esac
+  case "$fact_role" in primary) decision='none'; return ;; esac
+  case "$fact_right:$fact_peer_wal" in set_back:unknown | set_back:same | set_back:shorter | set_back:earlier_timeline) decision='start_newer_peer'; return ;; esac
+  case "$fact_right" in set_back) decision='await_newer_peer'; return ;; esac
+  case "$fact_right:$fact_standing:$fact_peer:$fact_peer_wal" in no:replica:replica:later_timeline | no:replica:replica:longer) decision='await_newer_peer'; return ;; esac
+  case "$fact_right:$fact_standing:$fact_peer:$fact_peer_wal" in no:replica:replica:earlier_timeline | no:replica:replica:shorter) decision='promote_newer'; return ;; esac
+  case "$fact_right:$fact_standing:$fact_peer:$fact_peer_wal" in no:shared:sole:earlier_timeline | no:shared:shared:earlier_timeline) decision='promote_newer'; return ;; esac
+  case "$fact_right" in diverged) decision='choose_diverged'; return ;; esac
+  case "$fact_right" in yes | after_revoking | after_claiming | not_now) decision='none'; return ;; esac
+  case "$fact_standing:$fact_peer:$fact_content:$fact_peer_content" in none:none:data:data) decision='choose_first'; return ;; esac
+  case "$fact_standing:$fact_peer:$fact_content:$fact_peer_content" in none:none:standby:standby | none:none:standby:empty | none:none:standby:missing) decision='promote_backup'; return ;; esac
+  case "$fact_standing:$fact_peer:$fact_content:$fact_peer_content" in none:none:missing:missing) decision='create_database'; return ;; esac
+  case "$fact_standing:$fact_peer:$fact_content" in none:none:unknown) decision='clear_directory'; return ;; esac
+  case "$fact_standing:$fact_peer" in none:none) decision='none'; return ;; esac
+  case "$fact_peer" in sole | forced) decision='none'; return ;; esac
+  case "$fact_peer:$fact_standing" in shared:replica | shared:stale | shared:damaged) decision='none'; return ;; esac
+  case "$fact_standing:$fact_peer" in shared:replica | shared:stale | shared:damaged) decision='none'; return ;; esac
+  case "$fact_peer:$fact_standing" in absent:none) decision='start_first_peer'; return ;; esac
+  case "$fact_peer:$fact_standing" in absent:damaged) decision='start_only_copy'; return ;; esac
+  case "$fact_peer:$fact_term:$fact_witness" in absent:agreed:silent | absent:stored:silent) decision='start_witness'; return ;; esac
+  case "$fact_peer" in absent) decision='start_peer'; return ;; esac
+  case "$fact_standing" in damaged) decision='mount_own_disk'; return ;; esac
+  case "$fact_standing:$fact_content" in none:missing | none:empty | none:unknown) decision='mount_own_disk'; return ;; esac
+  case "$fact_standing" in none) decision='promote_replaced'; return ;; esac
+  decision='mount_peer_disk'
 }
 
 rules_answer() {

@@ -11,7 +11,7 @@ function expectNoViolation(setup: Setup) {
 }
 
 it.each<Setup>([{ arbiter: "fencing", mayRestore: true }, { arbiter: "witness" }])(
-  "never has two primaries, loses no commit, and resumes writes, in every reachable state with %j",
+  "never has two primaries, loses no commit, resumes writes, and gives advice that works, in every reachable state with %j",
   expectNoViolation,
 );
 
@@ -26,6 +26,14 @@ it.each<Setup>([
 it("finds a split without writes if the witness votes by node ID", { tags: "long" }, () => {
   const { violation } = explore({ ...rules, vote: [{ when: {}, result: "done" }] }, { arbiter: "fencing" });
   expect(violation).toBe("no writes after a split");
+});
+
+it.each([
+  ["promote_newer", "needless advice: promote_newer"],
+  ["none", "an outage without advice"],
+] as const)("finds a fault in the advice %s for an absent peer", { tags: "long" }, (result, expected) => {
+  const advice = [{ when: { peer: "absent" }, result } as const, ...rules.advice];
+  expect(explore({ ...rules, advice }, { arbiter: "fencing" }).violation).toBe(expected);
 });
 
 const tables = Object.entries<readonly Rule<string>[]>(rules);

@@ -1,7 +1,8 @@
 /** Visits every reachable state of a replicated pair under the given rules, and checks the invariants. */
 import { decider, type Rules } from "@bulkhead/core/mscs/replication";
+import { adviceJudge } from "./advice.ts";
 import { Edges, type Target } from "./edges.ts";
-import { type EventKind, powerLoss, type Setup } from "./events.ts";
+import { type EventKind, eventKinds, powerLoss, type Setup } from "./events.ts";
 import { observe, type SimNode } from "./node.ts";
 import { canCommit, isMember, pairSimulation, type SimPair } from "./pair.ts";
 
@@ -24,9 +25,9 @@ function forbiddenStates(setup: Setup): [string, Test][] {
     node.server === "writable" &&
     node.published !== null &&
     !node.isInterrupted;
-  const isPrimary: Test = (node, peer) => commits(node, peer) || isManaged(node, peer);
+  const mayWrite: Test = (node, peer) => commits(node, peer) || isManaged(node, peer);
   return [
-    ["two primaries", (node, peer) => isPrimary(node, peer) && isPrimary(peer, node)],
+    ["two primaries", (node, peer) => mayWrite(node, peer) && mayWrite(peer, node)],
     ["two primaries", (node, peer) => node.standing === "sole" && peer.standing === "sole"],
     ["a lost commit", (node, peer) => !node.hasAllCommits && (commits(node, peer) || !peer.hasAllCommits)],
   ];
@@ -42,9 +43,15 @@ interface Recovery {
   afterSplit?: Test;
 }
 
+const isPrimary: Test = (node) => isMember(node) && node.role === "primary" && node.server === "writable";
+
+/** A strict primary cannot commit without its replica. */
+function servesAlone(setup: Setup): Test {
+  return (node, peer) => isPrimary(node, peer) && (setup.isStrict === true || canCommit(node, peer, setup));
+}
+
 function recoveriesOf(setup: Setup): Recovery[] {
   const hasWitness = setup.arbiter === "witness";
-  const isPrimary: Test = (node) => isMember(node) && node.role === "primary" && node.server === "writable";
   const serves: Test = (node, peer) => isPrimary(node, peer) && canCommit(node, peer, setup);
   const isInSync: Test = (node, peer) =>
     serves(node, peer) && node.offer === "reached" && peer.grant === "reached";
@@ -80,7 +87,7 @@ function recoveriesOf(setup: Setup): Recovery[] {
           (canResume(node) && peer.standing !== "forced") ||
           (node.server === "writable" && !node.isInterrupted)),
       through: ["usual", "witness"],
-      goal: setup.isStrict ? isPrimary : serves,
+      goal: servesAlone(setup),
       // A former primary that has not stepped down yet asks for the vote too.
       afterSplit: (node, peer) =>
         [node, peer].every(isMember) &&
@@ -100,7 +107,12 @@ interface Visited extends SimPair, Target {
   isMirrored: boolean;
   /** The states in which only its node, or only its peer, is left. Without the vote, a node stops as if it were off. */
   alone: [Visited | null, Visited | null];
+  /** The kinds of the events that can happen next, other than faults. */
+  exits: number;
 }
+
+const bitsOf = (kinds: readonly EventKind[]): number =>
+  kinds.reduce((bits, kind) => bits | (1 << eventKinds.indexOf(kind)), 0);
 
 function traceOf(last: Visited): string[] {
   const path: Visited[] = [];
@@ -112,11 +124,20 @@ function traceOf(last: Visited): string[] {
   });
 }
 
-function statesThatRecover(all: readonly Visited[], edges: Edges, { through, goal }: Recovery): Set<Visited> {
-  const recovers = new Set(all.filter((state) => holdsForEither(state, goal)));
-  for (const state of recovers)
-    for (const source of edges.sourcesOf(state, through)) recovers.add(all[source] ?? state);
-  return recovers;
+function statesThatRecover(
+  all: readonly Visited[],
+  edges: Edges,
+  { through, goal }: Pick<Recovery, "through" | "goal">,
+): { has(state: Visited): boolean } {
+  const recovers = new Uint8Array(all.length);
+  const pending = all.filter((state) => holdsForEither(state, goal));
+  for (const { index } of pending) recovers[index] = 1;
+  for (let state = pending.pop(); state; state = pending.pop())
+    for (const source of edges.sourcesOf(state, through)) {
+      if (recovers[source] === 0) pending.push(all[source] ?? state);
+      recovers[source] = 1;
+    }
+  return { has: ({ index }) => recovers[index] === 1 };
 }
 
 /** The possible states after a split. If both nodes or neither ask for the vote, either node can get it. */
@@ -126,6 +147,29 @@ function splitter(rules: Rules, { arbiter }: Setup): (state: Visited) => Visited
     const asks = [node, peer].map(({ state }) => decide(observe(state, arbiter)) === "eligible");
     return alone.flatMap((left, side) => (left && (asks[side] || !asks[1 - side]) ? left : []));
   };
+}
+
+function wrongAdvice(
+  { all, edges }: { all: readonly Visited[]; edges: Edges },
+  rules: Rules,
+  setup: Setup,
+): Omit<Exploration, "states"> {
+  const judge = adviceJudge(rules, setup);
+  const recovering = new Map<number, ReturnType<typeof statesThatRecover>>();
+  for (const state of all) {
+    const violation = judge(state, {
+      canContinue: (kinds) => (state.exits & bitsOf(kinds)) !== 0,
+      recoversThrough(through) {
+        const states =
+          recovering.get(bitsOf(through)) ??
+          statesThatRecover(all, edges, { through, goal: servesAlone(setup) });
+        recovering.set(bitsOf(through), states);
+        return states.has(state);
+      },
+    });
+    if (violation !== null) return { violation, trace: traceOf(state) };
+  }
+  return { violation: null, trace: [] };
 }
 
 export function explore(rules: Rules, setup: Setup): Exploration {
@@ -154,6 +198,7 @@ export function explore(rules: Rules, setup: Setup): Exploration {
       isMirrored,
       lastEdge: -1,
       alone: [null, null],
+      exits: 0,
     };
     known[row]?.set(key, state);
     all.push(state);
@@ -172,6 +217,7 @@ export function explore(rules: Rules, setup: Setup): Exploration {
         if (event === powerLoss) state.alone[side === state ? 1 : 0] = next;
         if (kind === "fault") return;
         edges.add(state.index, kind, next);
+        if (next !== state) state.exits |= 1 << eventKinds.indexOf(kind);
         queue.add(next);
       });
     visited += 1;
@@ -193,5 +239,5 @@ export function explore(rules: Rules, setup: Setup): Exploration {
     if (outvoted)
       return { states: all.length, violation: "no writes after a split", trace: traceOf(outvoted) };
   }
-  return { states: all.length, violation: null, trace: [] };
+  return { states: all.length, ...wrongAdvice({ all, edges }, rules, setup) };
 }

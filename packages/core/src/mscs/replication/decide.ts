@@ -1,9 +1,10 @@
 /** Evaluates the rules of replicated PostgreSQL. */
+import { type Advice, advice } from "./advice.ts";
 import type { Facts, Observations, Rule } from "./facts.ts";
 import { peerGrant, right } from "./promotion.ts";
 import { type Outcome, type Step, stepTables } from "./steps.ts";
 
-export const rules = { peerGrant, right, ...stepTables };
+export const rules = { peerGrant, right, advice, ...stepTables };
 export type Rules = typeof rules;
 export type Call = keyof typeof stepTables;
 
@@ -36,10 +37,18 @@ function matcher<Result extends string>(
 
 export type Decide = (observed: Observations) => Step | Outcome;
 
-export function decider(call: Call, given: Rules = rules): Decide {
-  const [grantOf, rightOf, stepOf] = [matcher(given.peerGrant), matcher(given.right), matcher(given[call])];
+export const decider = (call: Call, given: Rules = rules): Decide => evaluator(given[call], given);
+
+export const adviser = (given: Rules = rules): ((observed: Observations) => Advice) =>
+  evaluator(given.advice, given);
+
+function evaluator<Result extends string>(
+  table: readonly Rule<Result>[],
+  given: Rules,
+): (observed: Observations) => Result {
+  const [grantOf, rightOf, resultOf] = [matcher(given.peerGrant), matcher(given.right), matcher(table)];
   return (observed) => {
     const grant = grantOf(observed, {});
-    return stepOf(observed, { peerGrant: grant, right: rightOf(observed, { peerGrant: grant }) });
+    return resultOf(observed, { peerGrant: grant, right: rightOf(observed, { peerGrant: grant }) });
   };
 }

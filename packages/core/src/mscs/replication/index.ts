@@ -1,5 +1,6 @@
 /** The protocol of replicated PostgreSQL. */
-export { type Call, conditionsOf, type Decide, decider, type Rules, rules } from "./decide.ts";
+export { firstSteps } from "./advice.ts";
+export { adviser, type Call, conditionsOf, type Decide, decider, type Rules, rules } from "./decide.ts";
 export type { Observations, Role, Rule, Standing } from "./facts.ts";
 export { factVariable, rulesAsShell } from "./shell.ts";
 export { type Outcome, type Step, steps } from "./steps.ts";

@@ -18,7 +18,7 @@ function ruleLine(rule: Rule<string>): string {
 
 const head = `# Generated from packages/core/src/mscs/replication. Don't edit it: see docs/contributing.md.
 
-decision='' fact_peer_grant='' fact_right=''
+decision='' fact_peer_grant='' fact_right='' fact_advice=''
 
 # decide CALL: sets $decision to the next step or to an outcome.
 decide() {
@@ -26,6 +26,8 @@ decide() {
   fact_peer_grant=$decision
   rules_right
   fact_right=$decision
+  rules_advice
+  fact_advice=$decision
   "rules_$1"
 }
 `;
