@@ -17,7 +17,7 @@ const kinds = {
 const key = "1:1:0:44e924b3-f6ee-4b97-834e-51229a61dea1";
 
 /** The last operation on db-1, or its erased history. */
-type History = "start" | "stop" | "erased";
+type History = "start" | "stop" | "monitor" | "erased";
 
 function cibWith(resources: string, history: History): string {
   const cib = withNodesUp(
@@ -28,7 +28,7 @@ function cibWith(resources: string, history: History): string {
   if (history === "erased") return cib;
   const entry = `<lrm_rsc_op id="db_last_0" operation_key="db_${history}_0" operation="${history}" interval="0"
     crm_feature_set="3.16.1" transition-key="${key}" transition-magic="0:0;${key}" on_node="db-1"
-    call-id="1" rc-code="0" op-status="0" last-rc-change="1700000000"/>`;
+    call-id="1" rc-code="${history === "monitor" ? 7 : 0}" op-status="0" last-rc-change="1700000000"/>`;
   return cib.replace(
     "<lrm_resources/>",
     `<lrm_resources><lrm_resource ${agent}>${entry}</lrm_resource></lrm_resources>`,
@@ -40,13 +40,13 @@ describe.skipIf(!hasTools).each(Object.entries(kinds))("the drain of a %s", (_, 
   function pairWith(...histories: History[]) {
     let calls = 0;
     const run: Execute = (program, args) => {
-      const at = Math.min(program === "crm_mon" ? calls++ : 0, histories.length - 1);
+      const at = Math.min(program === "crm_mon" ? calls++ : Math.max(0, calls - 1), histories.length - 1);
       return withCib(cibWith(resources, histories[at] ?? "erased"), (file) =>
         execute("env", [`CIB_file=${file}`, program, ...args]),
       );
     };
     const { read } = createLiveReader({ cluster: "data", run });
-    return { calls: () => calls, progress: async () => drainProgress(await read(), "db-1").state };
+    return { read, calls: () => calls, progress: async () => drainProgress(await read(), "db-1").state };
   }
 
   it("is not done while an election has erased the history, but as soon as the resource has stopped", async () => {
@@ -55,11 +55,16 @@ describe.skipIf(!hasTools).each(Object.entries(kinds))("the drain of a %s", (_, 
     expect(calls()).toBe(5);
   });
 
-  it("is done if the history stays empty, which delays only one reading", async () => {
-    const { progress, calls } = pairWith("start", "erased");
-    expect([await progress(), await progress()]).toEqual(["waiting", "done"]);
+  it("is never done while the history stays empty, which delays only one reading", async () => {
+    const { read, progress, calls } = pairWith("start", "erased");
+    expect([await progress(), await progress()]).toEqual(["waiting", "waiting"]);
     const before = calls();
-    await progress();
+    expect((await read()).groups).toMatchObject([{ state: "unknown" }]);
     expect(calls()).toBe(before + 1);
+  });
+
+  it("is done once a probe has found the resource stopped", async () => {
+    const { progress } = pairWith("start", "erased", "monitor");
+    expect([await progress(), await progress()]).toEqual(["waiting", "done"]);
   });
 });

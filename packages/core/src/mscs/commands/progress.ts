@@ -85,6 +85,7 @@ const say = defineMessages({
     `No groups are running on ${node}${holdNotes(view, moved)}`,
   "not-drained": (node: string, pair: string, left: readonly GroupView[]) =>
     `${left.map(({ name, state }) => `${serviceId(pair, name)} (${state})`).join(", ")} is still on ${node}`,
+  "state-unknown": (service: string) => `Pacemaker has not yet found out where ${service} is running`,
   "switched-over": (service: string, { owner }: GroupView) => `${service} is online on ${owner}`,
   "no-node-up": (service: string) => `${service} is offline until a node is resumed`,
   "node-off": (node: string) => `${node} is now considered off`,
@@ -252,11 +253,19 @@ export function drainProgress(
   const unfinished = left.some(({ state }) => state === "failed") ? failed : waiting;
   if (engineBlind !== null) return unfinished(say("pacemaker-down", engineBlind));
   if (left.length > 0) return unfinished(say("not-drained", node, cluster, left));
+  // Without quorum or with a lost peer, only the peer's part is unknown.
+  const isSettled = view.hasQuorum && view.nodes.every(({ state }) => state !== "unclean");
+  const unknown = groups.find(({ resources }) => resources.some((item) => isUnknownOn(item, node)));
+  if (isSettled && unknown) return waiting(say("state-unknown", serviceId(cluster, unknown.name)));
   const moved = before.filter(({ owner }) => owner === node);
   return combinedProgress([
     done(say("drained", node, view, moved)),
     ...moved.flatMap((group) => switchoverProgress(view, group) ?? []),
   ]);
+}
+
+function isUnknownOn({ state, instances }: ResourceView, node: string): boolean {
+  return (instances?.find((instance) => instance.node === node)?.state ?? state) === "unknown";
 }
 
 /** Null unless the group was online before its node was drained. */

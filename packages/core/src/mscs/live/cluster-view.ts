@@ -317,6 +317,7 @@ function resourceState(data: CrmMonData, resource: CrmMonResource): ResourceStat
   if (resource.active) return "online";
   // Without a coordinator or quorum, this node cannot know whether the peer is running the resource.
   if (data.dc === null || !data.withQuorum) return "unknown";
+  if (data.unrecorded?.some((one) => one.resource === resource.id)) return "unknown";
   if (resource.targetRole?.toLowerCase() === "stopped") return "offline";
   return isExhausted(data, resource.id) ? "failed" : "offline";
 }

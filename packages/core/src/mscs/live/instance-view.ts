@@ -42,9 +42,9 @@ export function instancesOf(
       clone.instances.find(({ nodes }) => nodes.includes(node.name)) ??
       leavingInstance(data, resource, node.name);
     const isWanted = targetRole?.toLowerCase() !== "stopped";
-    const state = running
-      ? runningState(data, running, node)
-      : stoppedState(data, node, isWanted && hasGivenUp(node.name));
+    const isUnrecorded = data.unrecorded?.some((one) => one.resource === id && one.node === node.name);
+    const otherwise = isUnrecorded ? "unknown" : stoppedState(data, node, isWanted && hasGivenUp(node.name));
+    const state = running ? runningState(data, running, node) : otherwise;
     const instance = { node: node.name, state, ...reportedBy(node, id) };
     if (!clone.isPromotable) return running ? { ...instance, role: "copy" } : instance;
     if (running && isPrimary(running)) return { ...instance, role: "primary" };

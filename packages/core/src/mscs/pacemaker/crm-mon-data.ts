@@ -28,6 +28,8 @@ export interface CrmMonData {
   warnings?: CrmMonFailure[];
   /** The last run of each operation. */
   operations: CrmMonOperation[];
+  /** Resources that were running on a node, whose history no longer says whether they do. Absent if there are none. */
+  unrecorded?: { resource: string; node: string }[];
   fenceEvents: CrmMonFenceEvent[];
   /** Constraints that ban a group or resource from a node. */
   bans?: { id: string; resource: string; node: string }[];
