@@ -7,6 +7,7 @@ import { duration } from "@bulkhead/core/format";
 import {
   eventText,
   type Incident,
+  partsOf,
   placeText,
   resolvedText,
   summaryLines,
@@ -86,8 +87,11 @@ function timelineText({ incident, deeds, notices, untold }: IncidentView): strin
     "",
     `${placeText(incident)}: started at ${timeText(beganAt)}. ${end}.`,
     ...(acknowledged || endedAt === null ? [acknowledgedText(incident)] : []),
-    "",
-    ...timelineOf(incident, deeds, notices).flatMap(stepLines),
+    ...partsOf(timelineOf(incident, deeds, notices)).flatMap(({ title, steps }) => [
+      "",
+      ...(title === null ? [] : [title]),
+      ...steps.flatMap(stepLines),
+    ]),
     ...untold.map((one) => `  ${undeliveredText(one)}`),
   ].join("\n");
 }

@@ -1,7 +1,7 @@
 /** An incident's timeline: its problems, the actions of users and nodes, and the notifications sent. */
 import { deliveredText, undeliveredText } from "@bulkhead/core/contacts";
 import { instant } from "@bulkhead/core/format";
-import { eventText, resolvedText, type TimelineStep, timelineOf } from "@bulkhead/core/incidents";
+import { eventText, partsOf, resolvedText, type TimelineStep, timelineOf } from "@bulkhead/core/incidents";
 import { type Place, problemId } from "@bulkhead/core/problems";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { StateIcon } from "@bulkhead/ui/state.tsx";
@@ -14,11 +14,16 @@ import { clockText, problemRole } from "./incident-text.ts";
 export function IncidentTimeline({ view: { incident, deeds, notices, untold } }: { view: View }) {
   return (
     <div className="grid gap-3">
-      <ol aria-label="Timeline" className="grid gap-2">
-        {timelineOf(incident, deeds, notices).map((step) => (
-          <StepItem key={stepKey(step)} step={step} place={incident.place} />
-        ))}
-      </ol>
+      {partsOf(timelineOf(incident, deeds, notices)).map(({ title, steps }) => (
+        <div key={title} className="grid gap-2">
+          {title === null ? null : <h3 className="mt-2 font-medium">{title}</h3>}
+          <ol aria-label="Timeline" className="grid gap-2">
+            {steps.map((step) => (
+              <StepItem key={stepKey(step)} step={step} place={incident.place} />
+            ))}
+          </ol>
+        </div>
+      ))}
       {untold.map((one) => (
         <Notice key={one.contact} role="warn" title={undeliveredText(one)} />
       ))}

@@ -11,6 +11,7 @@ export {
 } from "./maintenance-window.ts";
 export * from "./node-incidents.ts";
 export { faultCauses, type IncidentFacts, isOutage, type ServicePeriod } from "./outages.ts";
+export { partsOf } from "./parts.ts";
 export {
   followReboot,
   hostPresence,

@@ -3,7 +3,7 @@
 import type { AuditEvent } from "../audit/index.ts";
 import { duration } from "../format/format.ts";
 import type { Incident, IncidentProblem } from "./types.ts";
-import { wordingsOf } from "./wordings.ts";
+import { withoutNumbers, wordingsOf } from "./wordings.ts";
 
 export type TimelineStep<Deed, Notice> =
   | { at: number; what: "began"; trouble: IncidentProblem }
@@ -31,14 +31,20 @@ export function timelineOf<Deed extends AuditEvent, Notice extends { at: number 
   return steps.toSorted((a, b) => a.at - b.at);
 }
 
-/** Only the last change has the fix, because the earlier ones are over. */
+/** Only the last change has the fix, because the earlier ones are over. Words and evidence are not repeated while a problem lasts. */
 function changesOf(
   problem: IncidentProblem,
 ): { at: number; what: "began" | "ended"; trouble: IncidentProblem }[] {
+  const shown = new Set<string>();
   return wordingsOf(problem).flatMap(({ at, endedAt, ...words }, index, all) => {
     const trouble = { ...problem, ...words, endedAt: endedAt ?? all[index + 1]?.at ?? problem.endedAt };
+    const line = `${words.severity} ${withoutNumbers(words.text)}`;
+    const evidence = words.evidence.filter((one) => !shown.has(one));
+    const isNews = !shown.has(line) || evidence.length > 0 || trouble.endedAt === null;
+    for (const one of [line, ...evidence]) shown.add(one);
+    if (endedAt !== undefined) shown.clear();
     return [
-      { at, what: "began" as const, trouble },
+      ...(isNews ? [{ at, what: "began" as const, trouble: { ...trouble, evidence } }] : []),
       ...(endedAt === undefined ? [] : [{ at: endedAt, what: "ended" as const, trouble }]),
     ];
   });

@@ -14,7 +14,7 @@ export function wordingsOf(problem: IncidentProblem): Wording[] {
 }
 
 /** Durations and counts change every second. A number in a name, as in db-1, is kept. */
-const withoutNumbers = (text: string): string =>
+export const withoutNumbers = (text: string): string =>
   text.replace(/(?<![\w.-])\d[\d.,]*( (ms|s|min|h|d)\b)?/g, "").replace(/ +/g, " ");
 
 export function withWordings(latest: IncidentProblem, old: IncidentProblem, now: number): IncidentProblem {
