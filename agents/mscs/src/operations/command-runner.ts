@@ -137,7 +137,8 @@ export function createCommandRunner(options: CommandRunnerOptions) {
         (await refuseRunningPeer(tools.policy, order, options.answers)) ??
         refuseIfBusy(store, order, others);
       const startedAt = clock.nowMs();
-      const deadlineAt = startedAt + commandDeadlineS(tools.model, order, others) * 1000;
+      const deadlineAt =
+        startedAt + commandDeadlineS(tools.model, order, { tokenMs: tools.policy.tokenMs, others }) * 1000;
       const fresh = { id: request.id, by: request.by, order, startedAt, deadlineAt, steps: [] };
       if (refusal !== null) {
         const message = refusalLine(refusal);

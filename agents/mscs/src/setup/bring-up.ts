@@ -7,7 +7,7 @@ import {
   type CibModel,
   compileCib,
   type MscsPolicy,
-  scaledToToken,
+  pairTimeLimits,
   waitsForFencing,
 } from "@bulkhead/core/mscs";
 import {
@@ -67,13 +67,6 @@ export interface SetupTools extends WaitContext {
   triggers: Triggers | undefined;
 }
 
-/**
- * How long the very first start waits for the peer's Corosync. Otherwise the first node to be ready would
- * fence the other during its setup. Later starts do not wait, because a dead peer must not delay them.
- */
-const firstPeerWaitMs = 45_000;
-/** A cold start of Pacemaker takes 5 to 7 s, and several times that on a loaded machine. */
-const pacemakerWaitMs = 60_000;
 /** knet needs at least 1024 bits; corosync-keygen generates 2048. */
 const minAuthkeyBytes = 128;
 
@@ -199,13 +192,13 @@ async function waitForPeer(tools: SetupTools, { policy, evicted }: DesiredSetup)
     const members = (await tools.runner.quorum())?.members ?? [];
     return policy.nodes.every(({ node, nodeId }) => node === evicted || members.includes(nodeId));
   };
-  const waitedMs = scaledToToken(firstPeerWaitMs, policy.tokenMs);
+  const waitedMs = pairTimeLimits(policy.tokenMs).firstPeer;
   if (await waitUntil(tools, waitedMs, isComplete)) return;
   tools.log.warn({ waitedMs }, "the other node did not appear; continuing without it");
 }
 
 async function waitForPacemaker(tools: SetupTools, { tokenMs }: MscsPolicy): Promise<void> {
-  const limitMs = scaledToToken(pacemakerWaitMs, tokenMs);
+  const limitMs = pairTimeLimits(tokenMs).pacemakerStart;
   let why: string | null = null;
   const answers = async () => {
     const view = await tools.runner.read();

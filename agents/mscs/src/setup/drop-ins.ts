@@ -1,6 +1,8 @@
 /** Bulkhead's additions to the units of Corosync and Pacemaker. They take effect without a restart. */
+
 import { rm, rmdir } from "node:fs/promises";
 import { dirname } from "node:path";
+import { limitSeconds } from "@bulkhead/core/mscs";
 import { corosyncConfHeader, type PacemakerRunner } from "@bulkhead/pacemaker";
 import { type ClusterPaths, writeIfChanged } from "../files.ts";
 
@@ -8,11 +10,11 @@ import { type ClusterPaths, writeIfChanged } from "../files.ts";
 const bootAge = '$$(($$(cut -d . -f 1 /proc/uptime)00 - $$(cut -d " " -f 22 /proc/1/stat)))';
 
 /**
- * Keeps Corosync from starting until the peer has noticed this node's reset, which takes 1.5 tokens. A node that is back sooner can win
+ * Keeps Corosync from starting until the peer has noticed this node's reset. A node that is back sooner can win
  * the witness's vote, which stops the peer's groups, or be shut out by the late result of its own fencing.
  */
 function bootDelay(tokenMs: number): string {
-  const delayS = Math.ceil((2 * tokenMs) / 1000);
+  const delayS = limitSeconds("resetNoticed", tokenMs);
   return `ExecStartPre=-/bin/sh -c 'while [ ${bootAge} -lt ${delayS * 100} ]; do sleep 0.2; done'`;
 }
 

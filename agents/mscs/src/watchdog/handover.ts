@@ -4,7 +4,7 @@ import {
   fenceDevicesOf,
   fenceOrder,
   type MscsPolicy,
-  scaledToToken,
+  pairTimeLimits,
 } from "@bulkhead/core/mscs";
 import {
   inspectCib,
@@ -15,9 +15,6 @@ import {
   type XmlElement,
 } from "@bulkhead/pacemaker";
 import { type WaitContext, waitUntil } from "../wait.ts";
-
-/** For a device's start and its first check, of up to 30 s each. */
-const limitMs = 60_000;
 
 /** Writes a policy to the CIB. */
 export type WritePolicy = (policy: MscsPolicy) => Promise<unknown>;
@@ -41,7 +38,7 @@ export async function handOverToDevices(
     faults = deviceFaults(policy, await tools.runner.read(), restarting);
     return faults.length === 0;
   };
-  if (await waitUntil(tools, scaledToToken(limitMs, tokenMs), canFence)) return;
+  if (await waitUntil(tools, pairTimeLimits(tokenMs).deviceHandover, canFence)) return;
   throw new Error(
     `Watchdog fencing stays on, because the fence devices cannot replace it (${faults.join("; ")}). Correct the devices or their parameters, then apply again`,
   );

@@ -4,7 +4,7 @@ import {
   type MscsGroup,
   type MscsPolicy,
   type MscsResource,
-  memberLossMs,
+  pairTimeLimits,
   resourceType,
 } from "../mscs/index.ts";
 import { isCovered, type NodePolicy } from "../plan/index.ts";
@@ -145,7 +145,7 @@ function groupWatches(before: MscsPolicy | null, after: MscsPolicy): Watch[] {
     // Removing a resource can restart those that depended on it.
     const isSame = intervalsS.length === 0 && old?.resources.length === group.resources.length;
     const checkMs = isSame ? 0 : Math.max(0, ...intervalsS) * 1000 + resourceMarginMs;
-    const settleMs = Math.max(checkMs, changesQuorum ? memberLossMs(after.tokenMs) : 0);
+    const settleMs = Math.max(checkMs, changesQuorum ? pairTimeLimits(after.tokenMs).memberLoss : 0);
     // Each resource may have to stop and start.
     const restartMs = group.resources.reduce((sum, each) => sum + 2000 * timesOf(each).pendingTimeoutS, 0);
     const probed = group.resources.filter((each) => probesOf(each).length > 0);

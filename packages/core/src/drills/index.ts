@@ -4,7 +4,6 @@ export { ClientMeter, type Measurement, sampleEveryMs } from "./client-meter.ts"
 export { asPatchRequest, type DrillPlan, type DrillRequest, planDrill } from "./plan.ts";
 export * from "./proofs.ts";
 export * from "./report.ts";
-export { failoverLimitMs } from "./reset.ts";
 export { drillTarget } from "./targets.ts";
 export * from "./text.ts";
 export { judgeWiring, type WiringVerdict } from "./wiring.ts";

@@ -9,6 +9,7 @@ import {
   lacksFencing,
   type MscsPolicy,
   needsUnfencing,
+  pairTimeLimits,
 } from "../mscs/index.ts";
 import { canDrain, groupsOn, lossesOf, type Machine } from "../patching/fleet.ts";
 import { type PlanFacts, patchOrder, planPatch } from "../patching/plan.ts";
@@ -18,7 +19,6 @@ import type { WlbsPolicy } from "../wlbs/index.ts";
 import { say } from "./plan-messages.ts";
 import { refuseDrill, withoutFailedTests } from "./preconditions.ts";
 import { type DrillStep, drillAction } from "./report.ts";
-import { failoverLimitMs } from "./reset.ts";
 import type { WiringVerdict } from "./wiring.ts";
 
 export interface DrillRequest extends Omit<PatchRequest, "update" | "script" | "reboot" | "updateTimeoutS"> {
@@ -148,6 +148,7 @@ function risksOf({ isHard }: DrillRequest, machines: readonly Machine[], { fleet
   const unconfirmed = pairs.flatMap(({ policy, wiring }) =>
     wiring.isConfirmed || wiring.refusal ? [] : policy.cluster,
   );
+  const tokenMs = Math.max(0, ...pairs.map(({ policy }) => policy.tokenMs));
   const isUnfenced = pairs.some(({ policy }) => lacksFencing(policy));
   const unchecked = fleet.services
     .filter((service) => clusters.has(service.cluster) && isServed(service))
@@ -156,7 +157,7 @@ function risksOf({ isHard }: DrillRequest, machines: readonly Machine[], { fleet
   return [
     pairs.length > 0 && say("resets", isUnfenced),
     unconfirmed.length > 0 && say("wiring-unconfirmed", unconfirmed),
-    isHard && say("outage-counts", failoverLimitMs),
+    isHard && say("outage-counts", pairTimeLimits(tokenMs).drillFailover),
     unchecked.length > 0 && say("unmeasured", unchecked),
   ].flatMap((risk) => risk || []);
 }

@@ -1,6 +1,6 @@
 /** The phase of a drill that fences or crashes a machine. Only a new boot ID counts as a reset. */
 import { type Message, paragraph, render, verbatim } from "../fleet/index.ts";
-import type { FenceReport } from "../mscs/index.ts";
+import { type FenceReport, pairTimeLimits } from "../mscs/index.ts";
 import { groupsOn, pairsOf } from "../patching/fleet.ts";
 import type { Decision, Progress } from "../patching/progress.ts";
 import { blocked, graceMs, type Turn, waiting } from "../patching/turn.ts";
@@ -28,8 +28,6 @@ export interface ResetInput {
   fence: FenceReport | null;
 }
 
-/** After this time, the outage of a hard step is a failure, and alerts. */
-export const failoverLimitMs = 180_000;
 /** Longer than a lost machine's services can still be shown as served. */
 const servedMs = 5_000;
 
@@ -111,13 +109,15 @@ function followFencing(turn: Turn, progress: ResetProgress, fence: FenceReport |
 
 function followFailover(turn: Turn, progress: ResetProgress): Decision | null {
   if (!progress.isFailingOver) return null;
-  const { name, bootId } = turn.input.machine;
+  const { fleet, machine } = turn.input;
+  const { name, bootId } = machine;
   const fault =
     turn.unserved(progress) ?? turn.newFaults(progress.known).find(({ isOutage }) => isOutage)?.text;
   if (turn.hasHeld("served", bootId !== progress.bootId && fault === undefined, servedMs))
     return turn.note(progress, { isFailingOver: false, notes: takeoverNotes(turn, progress) });
-  if (fault === undefined || !turn.isOverdue(progress, failoverLimitMs)) return null;
-  const halt = paragraph(say("failover-overdue", name, failoverLimitMs), fault);
+  const limitMs = pairTimeLimits(pairsOf(fleet, machine)[0]?.tokenMs ?? 0).drillFailover;
+  if (fault === undefined || !turn.isOverdue(progress, limitMs)) return null;
+  const halt = paragraph(say("failover-overdue", name, limitMs), fault);
   return turn.note(progress, { isFailingOver: false, halt });
 }
 

@@ -58,6 +58,7 @@ export interface PairState {
   witness: { node: string } | null;
   groups: readonly MscsGroup[];
   view: ClusterView | null;
+  tokenMs?: number;
   protection: Protection;
   losses?: readonly Loss[];
 }

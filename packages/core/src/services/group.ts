@@ -8,7 +8,7 @@ import type { FailoverCause, FailoverRecord } from "../mscs/history/failovers.ts
 import { isOutOfConnections, outageOf, placeOf, servingNodes } from "../mscs/live/instances.ts";
 import type { ClusterView, GroupView } from "../mscs/live/view.ts";
 import { supportTypes } from "../mscs/resources/types.ts";
-import { memberLossMs } from "../mscs/time-limits.ts";
+import { pairTimeLimits } from "../mscs/time-limits.ts";
 import type { MscsGroup, MscsPolicy } from "../mscs/types.ts";
 import { detectionMs } from "../probes/index.ts";
 import { type SeenGroup, say } from "./group-texts.ts";
@@ -102,7 +102,7 @@ function judgeNode(
 ): NodeVerdict {
   const member = view?.nodes.find(({ name }) => name === node);
   // After this, a silence is only the agent's.
-  const detectMs = memberLossMs(tokenMs);
+  const detectMs = pairTimeLimits(tokenMs).memberLoss;
   const serving = seen ? servingNodes(seen) : [];
   const mayBeDead = serving.includes(node) && ageMs > missedReportsMs && ageMs <= detectMs;
   const finding = nodeFinding(cluster, member, seen);

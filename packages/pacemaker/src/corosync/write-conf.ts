@@ -4,8 +4,8 @@ import {
   type Links,
   linksOf,
   type MscsPolicy,
+  pairTimeLimits,
   tokenMsMin,
-  witnessSyncMs,
 } from "@bulkhead/core/mscs";
 
 /**
@@ -160,7 +160,7 @@ function witnessLines(address: string, tokenMs: number): string[] {
     "model: net",
     "votes: 1",
     `timeout: ${timeoutMs}`,
-    `sync_timeout: ${witnessSyncMs(timeoutMs)}`,
+    `sync_timeout: ${pairTimeLimits(timeoutMs).witnessSync}`,
     ...nested("net", [`host: ${address}`, "algorithm: ffsplit", "tls: required"]),
   ];
 }

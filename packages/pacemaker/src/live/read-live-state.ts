@@ -13,6 +13,7 @@ import {
   type MscsPolicy,
   type NetworkView,
   networksOf,
+  pairTimeLimits,
   toClusterView,
   unresponsiveView,
   type WitnessView,
@@ -28,7 +29,6 @@ import { type LastPoll, withDetails } from "./group-details.ts";
 import { createSharedReasons } from "./shared-reasons.ts";
 import { createStatusReader, type StatusReader } from "./status-reader.ts";
 
-const minTimeoutMs = 5_000;
 const emptyFacts: CibFacts = { epoch: null, halted: [], pinned: [], fenceTargets: {}, floating: [] };
 
 export interface LiveReaderOptions {
@@ -46,10 +46,9 @@ interface CorosyncFacts {
   isQuorumForced: boolean;
 }
 
-/** A long token timeout implies slow machines, so the tools get more time too. */
 function withTimeLimit({ run, membership }: LiveReaderOptions): Execute {
   return (program, args, options) => {
-    const timeoutMs = Math.max(minTimeoutMs, 2 * (membership?.()?.policy.tokenMs ?? 0));
+    const timeoutMs = pairTimeLimits(membership?.()?.policy.tokenMs ?? 0).tool;
     return run(program, args, { timeoutMs, ...options });
   };
 }

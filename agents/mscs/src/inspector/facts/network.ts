@@ -13,7 +13,7 @@ import {
   type NodeFacts,
   type PeerFact,
   type PortFact,
-  scaledToToken,
+  pairTimeLimits,
   type WitnessReachFact,
   withLocalInterfaces,
 } from "@bulkhead/core/mscs";
@@ -28,8 +28,7 @@ const responseTimeoutMs = 1_000;
 const qnetdPort = 5403;
 const corosyncPort = 5405;
 
-/** How long the machines wait for each other during the port tests, which they run at the same time. */
-export const portTestMs = ({ tokenMs }: MscsPolicy): number => scaledToToken(6_000, tokenMs);
+export const portTestMs = ({ tokenMs }: MscsPolicy): number => pairTimeLimits(tokenMs).portTest;
 
 /** An entry in the output of `ip -json address`. */
 interface IpRow {

@@ -4,7 +4,7 @@
  * of each of its pairs. It gets its bundle once, and all of those lanes wait for it.
  */
 import { compareNames, getOwn } from "@bulkhead/core/fleet";
-import { scaledToToken } from "@bulkhead/core/mscs";
+import { pairTimeLimits } from "@bulkhead/core/mscs";
 import { clustersOfNode, type NodePolicy, type Plan } from "@bulkhead/core/plan";
 
 export interface Wave {
@@ -79,19 +79,21 @@ export function lanesOf(plan: Plan, nodes: readonly string[], followUps: readonl
 export function wavesOf(plan: Plan, lane: Lane, states: NodeStates): Wave[] {
   const having = (service: NodePolicy["service"]) =>
     lane.nodes.filter((node) => getOwn(plan.policies, node)?.service === service);
-  const pair = [
-    wave("witness", having("witness")),
-    ...pairWaves(plan, { ...lane, nodes: having("mscs") }, states),
-  ];
   const tokenMs = Math.max(
     0,
     ...lane.nodes
       .map((node) => getOwn(plan.policies, node))
       .map((policy) => (policy?.service === "mscs" ? policy.mscs.tokenMs : 0)),
   );
+  const { witnessDeployment, nodeDeployment } = pairTimeLimits(tokenMs);
   return [
     wave("none", having("none")),
-    ...pair.map((each) => scaleTimeouts(each, tokenMs)),
+    { ...wave("witness", having("witness")), acceptWithinMs: witnessDeployment },
+    ...pairWaves(plan, { ...lane, nodes: having("mscs") }, states).map((each) => ({
+      ...each,
+      acceptWithinMs: nodeDeployment,
+      healthyWithinMs: nodeDeployment,
+    })),
     ...hostWaves(having("wlbs"), states),
   ].filter(({ nodes }) => nodes.length > 0);
 }
@@ -104,23 +106,14 @@ export function pairNodes({ policies }: Plan, cluster: string | null): string[] 
   });
 }
 
+/** A pair's waves get theirs from its timing. */
 const limits = {
-  none: { acceptWithinMs: 60_000, healthyWithinMs: 0 },
-  witness: { acceptWithinMs: 60_000, healthyWithinMs: 0 },
-  mscs: { acceptWithinMs: 180_000, healthyWithinMs: 180_000 },
   wlbs: { acceptWithinMs: 30_000, healthyWithinMs: 30_000 },
+  other: { acceptWithinMs: 60_000, healthyWithinMs: 0 },
 } as const;
 
 function wave(service: NodePolicy["service"], nodes: string[], needsAllOnline = false): Wave {
-  return { nodes, service, ...limits[service], needsAllOnline };
-}
-
-function scaleTimeouts(usual: Wave, tokenMs: number): Wave {
-  return {
-    ...usual,
-    acceptWithinMs: scaledToToken(usual.acceptWithinMs, tokenMs),
-    healthyWithinMs: scaledToToken(usual.healthyWithinMs, tokenMs),
-  };
+  return { nodes, service, ...limits[service === "wlbs" ? service : "other"], needsAllOnline };
 }
 
 function pairWaves(

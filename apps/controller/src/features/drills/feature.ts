@@ -1,6 +1,7 @@
 /** Drills, which rehearse failures on the real fleet. Core decides every step; see docs/guides/drills.md. */
-import { failoverLimitMs } from "@bulkhead/core/drills";
+
 import type { MaintenanceWindow } from "@bulkhead/core/incidents";
+import { pairTimeLimits } from "@bulkhead/core/mscs";
 import type { Base, Feature } from "../../base/feature.ts";
 import { registerReport } from "../../base/report-route.ts";
 import type { HistoryFeature } from "../history/feature.ts";
@@ -29,7 +30,7 @@ export function startDrills(
 ): Feature {
   const options = { ...patching.runs, ...base, outside, observers, proofs };
   options.runner.register(new DrillJob(options));
-  maintenance.addWindows(() => failoverWindows(options.runner, base.clock.nowMs()));
+  maintenance.addWindows(() => failoverWindows(options.runner, base));
   const drills = drillsService(options);
   return {
     services: () => ({ drills }),
@@ -47,9 +48,11 @@ export function startDrills(
 }
 
 /** A machine's own window never hides an outage, but a hard step causes one on purpose. */
-function failoverWindows(runner: JobRunner, now: number): MaintenanceWindow[] {
+function failoverWindows(runner: JobRunner, { clock, fleetCache }: Base): MaintenanceWindow[] {
+  const now = clock.nowMs();
   return takenSteps(runner).flatMap(({ row, step, progress: { since } }) => {
-    const until = since + failoverLimitMs;
+    const policy = fleetCache.policyOf(step.name);
+    const until = since + pairTimeLimits(policy?.service === "mscs" ? policy.mscs.tokenMs : 0).drillFailover;
     if (!drillDataOf(step).progress?.isFailingOver || now >= until) return [];
     const name = step.clusters.join();
     return { name, reason: "Hard drill", by: row.by, beganAt: since, until, job: row.id };

@@ -4,13 +4,14 @@ import { fixWith } from "../../fixes/fix.ts";
 import { defineMessages, type Message, termPort } from "../../fleet/index.ts";
 import { isReportedOff } from "../../released/fence-devices.ts";
 import { gapKeys } from "../../released/gap-keys.ts";
-import { attemptParameter, limitedAttempts, shortAttemptS } from "../fencing/attempts.ts";
+import { attemptParameter, limitedAttempts } from "../fencing/attempts.ts";
 import { fenceDevicesOf, fenceOrder, fencingSummary, watchdogId } from "../fencing/devices.ts";
 import { needsFencing, usesWitnessTerm } from "../fencing/needs.ts";
 import { termObstacles } from "../fencing/term-obstacles.ts";
 import { watchdogOf } from "../fencing/watchdog.ts";
 import type { ClusterView } from "../live/view.ts";
 import { needsUnfencing, powerFencingFix, unfencingText } from "../pacemaker/fence-agents.ts";
+import { limitSeconds } from "../time-limits.ts";
 import type { MscsPolicy } from "../types.ts";
 import { type Inspection, nodesOf, splitBrainResult } from "../validation/facts.ts";
 import type { FencingFact, NodeFacts } from "../validation/node-facts.ts";
@@ -131,7 +132,7 @@ const say = defineMessages({
     message:
       "If a node is lost together with its first fence device, the failover waits a minute or more for that device.",
     evidence: [`${fencing?.agent} has no ${attemptParameter}.`],
-    fix: `Add ${attemptParameter}: ${shortAttemptS(tokenMs)}s to mscs.${cluster}.fencing.parameters. Then run a drill, to see that the device is fast enough.`,
+    fix: `Add ${attemptParameter}: ${limitSeconds("fenceAttempt", tokenMs)}s to mscs.${cluster}.fencing.parameters. Then run a drill, to see that the device is fast enough.`,
   }),
   "waits-for-fencing": (group: string, resource: string, witness: string) => ({
     message: `If a node loses power together with its fence device, ${group} stops committing until that node is fenced another way.`,

@@ -258,8 +258,9 @@ it("sums the stop and start timeouts, unless a deadline is given", () => {
   const pending = members
     .filter(({ name }) => name !== "monitor")
     .reduce((sum, { timeoutS }) => sum + timeoutS, 0);
-  expect(commandDeadlineS(model, command({}))).toBe(pending + 30);
-  expect(commandDeadlineS(model, command({ deadlineS: 7 }))).toBe(7);
+  expect(commandDeadlineS(model, command({}), { tokenMs: 5_000 })).toBe(pending + 30);
+  expect(commandDeadlineS(model, command({}), { tokenMs: 10_000 })).toBe(pending + 60);
+  expect(commandDeadlineS(model, command({ deadlineS: 7 }), { tokenMs: 5_000 })).toBe(7);
 });
 
 it("finds all transitive dependencies of a resource", () => {

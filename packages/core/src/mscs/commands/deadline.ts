@@ -1,12 +1,11 @@
 /** Computes how long a command may run before it times out. */
 
 import { type CibModel, type CibPrimitive, primitivesOf } from "../pacemaker/cib-model.ts";
+import { limitSeconds } from "../time-limits.ts";
 import type { PairCommand } from "./command.ts";
 import { namesOf } from "./objects.ts";
 import { pairCommandSpec } from "./table.ts";
 
-/** Allowance for detection, scheduling and fencing, on top of the resources' own timeouts. */
-const overheadS = 30;
 const maxDeadlineS = 6 * 3600;
 
 /**
@@ -16,12 +15,15 @@ const maxDeadlineS = 6 * 3600;
 export function commandDeadlineS(
   model: CibModel,
   command: PairCommand,
-  others: readonly string[] = [],
+  { tokenMs, others = [] }: { tokenMs: number; others?: readonly string[] },
 ): number {
   // A resource's dependents stop and start with it, so count the whole group.
   const members = [namesOf(command).group, ...others].flatMap((name) => primitivesOf(model, name));
   const own = pairCommandSpec(command.verb).deadlineS?.(pendingS(primitivesOf(model)), command.mode);
-  return command.deadlineS ?? Math.min(maxDeadlineS, own ?? overheadS + pendingS(members));
+  return (
+    command.deadlineS ??
+    Math.min(maxDeadlineS, own ?? limitSeconds("commandOverhead", tokenMs) + pendingS(members))
+  );
 }
 
 function pendingS(items: readonly CibPrimitive[]): number {

@@ -5,11 +5,6 @@ import { fenceDevicesOf, fenceParameters } from "./devices.ts";
 /** Pacemaker's time limit for a device, including its retries. */
 export const attemptParameter = "pcmk_reboot_timeout";
 
-/** The recommended limit. A long token timeout implies slow machines. */
-export function shortAttemptS(tokenMs: number): number {
-  return Math.max(10, Math.ceil((2 * tokenMs) / 1000));
-}
-
 /** For each device that another level follows, whether the admin has limited its time for this node. */
 export function limitedAttempts(fencing: Fencing | null, node: string): boolean[] {
   return fenceDevicesOf(fencing)

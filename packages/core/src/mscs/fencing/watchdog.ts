@@ -1,16 +1,7 @@
 /** The timers of watchdog fencing, which all follow from the token timeout. docs/internals/pair-internals.md explains them. */
+import { limitSeconds } from "../time-limits.ts";
 import type { MscsPolicy } from "../types.ts";
 import { defaultWatchdogDevice } from "./fields.ts";
-
-/**
- * How long Corosync waits for the witness's vote after a membership change. With the qdevice default of 30 s,
- * a power loss causes an outage of 6 to 14 s, because ffsplit waits for the witness to drop the dead peer.
- * With three token timeouts it is about 3 s, and a node that Corosync is still waiting for keeps its witness
- * connection. The man page advises against changing it, hence this justification.
- */
-export function witnessSyncMs(tokenMs: number): number {
-  return 3 * tokenMs;
-}
 
 /** sbd reads the CIB once a second, and feeds the watchdog for another 4 s after it has seen the loss of quorum. */
 const sbdReactionS = 5;
@@ -30,12 +21,12 @@ export interface WatchdogSettings {
 /** Null unless Bulkhead sets up watchdog fencing for the pair. */
 export function watchdogOf({ engine, fencing, tokenMs }: MscsPolicy): WatchdogSettings | null {
   if (engine === "adopted" || !fencing?.watchdog) return null;
-  const syncS = Math.ceil(witnessSyncMs(tokenMs) / 1000);
+  const syncS = limitSeconds("witnessSync", tokenMs);
   // Corosync does not answer sbd while it waits for the witness. A shorter timeout would reset the survivor.
   const timeoutS = syncS + marginS;
   // The lost node may learn the result of the vote one sync timeout after the survivor.
   const waitS = syncS + marginS + sbdReactionS + timeoutS;
-  const detectionS = Math.ceil((2 * tokenMs) / 1000) + syncS;
+  const detectionS = limitSeconds("resetNoticed", tokenMs) + syncS;
   const device = fencing.watchdogDevice ?? defaultWatchdogDevice;
   return { device, timeoutS, waitS, bootDelayS: detectionS + marginS + waitS };
 }

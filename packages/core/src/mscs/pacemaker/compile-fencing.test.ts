@@ -1,8 +1,8 @@
 /** Fence devices in the current revision, and unchanged in the revision of released agents. */
 import { expect, it } from "vitest";
-import { shortAttemptS } from "../fencing/attempts.ts";
 import { watchdogOf } from "../fencing/watchdog.ts";
 import { samplePair } from "../testing/sample.ts";
+import { limitSeconds } from "../time-limits.ts";
 import type { MscsPolicy } from "../types.ts";
 import { fenceDevices, fenceLevels } from "./compile-fencing.ts";
 
@@ -64,7 +64,7 @@ it.each([1000, 3000, 5000, 5001, 20_000, 30_000])(
   "leaves Pacemaker 2.1.5 the time to wait for the watchdog, at a token timeout of %i ms",
   (tokenMs) => {
     for (let count = 1; count <= 5; count += 1) {
-      const limit = { pcmk_reboot_timeout: `${shortAttemptS(tokenMs)}s` };
+      const limit = { pcmk_reboot_timeout: `${limitSeconds("fenceAttempt", tokenMs)}s` };
       const policy = samplePair({ ...chain(count, true, limit), tokenMs });
       const waitS = watchdogOf(policy)?.waitS ?? Number.NaN;
       const devices = fenceDevices(policy, 3);

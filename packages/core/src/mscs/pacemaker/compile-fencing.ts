@@ -10,6 +10,7 @@ import {
   watchdogId,
 } from "../fencing/devices.ts";
 import { watchdogOf } from "../fencing/watchdog.ts";
+import { limitSeconds } from "../time-limits.ts";
 import type { MscsPolicy } from "../types.ts";
 import { type CibFenceLevel, type CibLocation, type CibPrimitive } from "./cib-model.ts";
 import { configuredHostArgument } from "./fence-agents.ts";
@@ -59,8 +60,7 @@ export function fenceDevices(policy: MscsPolicy, revision: number): CibPrimitive
  * once a minute, and recovers with its next check.
  */
 function withRevisionChanges(device: CibPrimitive, isFavored: boolean, tokenMs: number): CibPrimitive {
-  // A long token timeout implies slow machines.
-  const timeoutS = Math.max(30, Math.ceil((6 * tokenMs) / 1000));
+  const timeoutS = limitSeconds("deviceCheck", tokenMs);
   const hostArgument = configuredHostArgument(device.attributes);
   return {
     ...device,

@@ -3,6 +3,7 @@
 import type { Missing } from "@bulkhead/api";
 import { createRefusal, type Refusal, withPeriod } from "@bulkhead/core/fleet";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
+import { pairTimeLimits, tokenMsMin } from "@bulkhead/core/mscs";
 import { withoutEmptyGroups } from "@bulkhead/core/plan";
 import type { Db } from "@bulkhead/db";
 import { argumentLengthMax, type CommandResult, type CommandVerb, type Parsed } from "@bulkhead/protocol";
@@ -43,8 +44,6 @@ export interface MscsServiceOptions extends OutcomeLog, Pick<Base, "feed" | "log
   book: Pick<FailoverHistory, "recent">;
 }
 
-/** Agents answer a query from memory or with one run of a Pacemaker tool. */
-const askTimeoutMs = 15_000;
 /** How much later than its peer a node may answer a ping. */
 const pingGraceMs = 2_000;
 
@@ -86,7 +85,7 @@ export async function respondingNodes(
   const timers: (() => void)[] = [];
   await new Promise<unknown>((resolve) => {
     const giveUpAfter = (ms: number) => timers.push(clock.after(ms, () => resolve(null)));
-    giveUpAfter(askTimeoutMs);
+    giveUpAfter(pairTimeLimits(policy.tokenMs).query);
     const pings = nodes.map(async (node) => {
       if ((await hub.ping(node)) && answered.add(node).size === 1) giveUpAfter(pingGraceMs);
     });
@@ -104,7 +103,10 @@ export async function askPair<T>(
 ): Promise<{ value: T; from: string } | { refusals: Refusal[] }> {
   const refusals: Refusal[] = [];
   for (const node of await respondingNodes(options, policy)) {
-    const answer = await askNode(options, node, question);
+    const answer = await askNode(options, node, {
+      ...question,
+      timeoutMs: pairTimeLimits(policy.tokenMs).query,
+    });
     if ("value" in answer) return { ...answer, from: node };
     refusals.push(answer.refusal);
   }
@@ -122,7 +124,7 @@ export async function askNode<T>(
     timeoutMs?: number;
   },
 ): Promise<{ value: T } | { refusal: Refusal }> {
-  const { verb, args, read, timeoutMs = askTimeoutMs } = question;
+  const { verb, args, read, timeoutMs = pairTimeLimits(tokenMsMin).query } = question;
   if (Object.values(args).some(({ length }) => length > argumentLengthMax))
     return { refusal: tooLarge(node) };
   const result = await hub.command({ node, verb, args, timeoutMs });

@@ -6,7 +6,7 @@ import {
   type Inspected,
   type MscsPolicy,
   type NodeFacts,
-  scaledToToken,
+  pairTimeLimits,
   type ValidationReport,
   type ValidationTest,
   validatePair,
@@ -21,8 +21,6 @@ import { eventBy } from "../../../base/audit-events.ts";
 import { askNode, type MscsServiceOptions, pairOf } from "./pairs.ts";
 import { plannedPair } from "./plan-policy.ts";
 
-/** Fence device checks and address probes are slow. */
-const inspectTimeoutMs = 90_000;
 /** A machine reads its clock just before it responds, so only the network delay is uncertain. */
 const clockSlackMs = 500;
 
@@ -110,7 +108,7 @@ async function testPaths(
 async function inspect(options: MscsServiceOptions, policy: MscsPolicy) {
   const [first, second] = policy.nodes;
   const args = { policy: JSON.stringify(policy) };
-  const timeoutMs = scaledToToken(inspectTimeoutMs, policy.tokenMs);
+  const timeoutMs = pairTimeLimits(policy.tokenMs).validation;
   const node = (name: string) =>
     inspectOne<NodeFacts>(options, name, { args, timeoutMs, read: readNodeFacts });
   const { witness } = policy;

@@ -7,6 +7,7 @@ import {
   type MscsPolicy,
   type NodeReadiness,
   type PairState,
+  pairTimeLimits,
   plannedState,
   stateOf,
   type WhatIfEvent,
@@ -72,7 +73,13 @@ async function currentReadiness(options: MscsServiceOptions, policy: MscsPolicy)
   const nodes = nodeReports(policy, options.live, options.clock.nowMs()).map(async ({ node, status }) => {
     const reported = { node, readiness: status?.readiness };
     if (!responding.includes(node) || reported.readiness === undefined) return reported;
-    const answer = await askNode(options, node, { verb: "mscs.inspect", args, read: readReadiness });
+    const timeoutMs = pairTimeLimits(policy.tokenMs).query;
+    const answer = await askNode(options, node, {
+      verb: "mscs.inspect",
+      args,
+      read: readReadiness,
+      timeoutMs,
+    });
     const { postgres = [] } = reported.readiness;
     return "value" in answer ? { node, readiness: { ...answer.value, postgres } } : reported;
   });
