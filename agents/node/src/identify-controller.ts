@@ -1,4 +1,4 @@
-/** Identifies the controller at an address with a short-lived connection, without disturbing the node's link. */
+/** Greets the controller at an address on a short-lived connection, without disturbing the node's link. */
 import { closeCodes, createLinkClient, type Environment, type LinkClientOptions } from "@bulkhead/net";
 import { parseToAgent, type ToController, verifyWelcome } from "@bulkhead/protocol";
 import type { Identity } from "./enrollment/identity.ts";
@@ -12,10 +12,27 @@ const answerTimeoutMs = 10_000;
  */
 export type ControllerIdentity = { kind: "ours" } | { kind: "stranger" | "silent"; reason: string };
 
-export async function identifyController(
+export function identifyController(
   controller: string,
   identity: Identity,
   environment: Environment,
+): Promise<ControllerIdentity> {
+  return greet(controller, identity, { environment });
+}
+
+/** Keeps the controller from reporting the machine as unreachable. A controller that doesn't answer is not asked again. */
+export async function announceUninstall(
+  controllers: readonly string[],
+  identity: Identity,
+  environment: Environment,
+): Promise<void> {
+  await Promise.all(controllers.map((one) => greet(one, identity, { environment, isUninstalled: true })));
+}
+
+async function greet(
+  controller: string,
+  identity: Identity,
+  { environment, ...news }: { environment: Environment; isUninstalled?: true },
 ): Promise<ControllerIdentity> {
   const { promise: answered, resolve } = Promise.withResolvers<ControllerIdentity>();
   let hello: ReturnType<typeof newHello> | null = null;
@@ -29,7 +46,7 @@ export async function identifyController(
       const frame = parseToAgent(text);
       if (frame.ok && frame.value.type === "challenge" && hello === null) {
         hello = newHello(identity, frame.value.nonce);
-        const question: ToController = { ...hello.hello, isQuestion: true };
+        const question: ToController = { ...hello.hello, ...news, isQuestion: true };
         client.send(JSON.stringify(question));
       } else if (frame.ok && frame.value.type === "welcome" && hello !== null) {
         const isOurs = verifyWelcome(hello.handshake, frame.value.signature, identity.controllerKey);

@@ -21,6 +21,7 @@ import { prepare } from "./enrollment/prepare.ts";
 import { saveProxySettings } from "./enrollment/proxy-settings.ts";
 import { uninstall } from "./enrollment/uninstall.ts";
 import { addFirewallCommand } from "./firewall/firewall-advice.ts";
+import { announceUninstall } from "./identify-controller.ts";
 import { type AskOptions, ask, exitCodes } from "./local-client.ts";
 import { lowDiskReader, readDisks, readMounts } from "./machine/disks.ts";
 import { outdatedServerReader } from "./machine/outdated-servers.ts";
@@ -166,10 +167,13 @@ program
   .option("--force", "leave the cluster first; use this if there is no controller")
   .action(async ({ force = false }: { force?: boolean }) => {
     const identity = loadIdentity(paths.identity);
+    const config = loadConfig(paths.config);
     const { loadModule } = loaders(import.meta.url);
     const removed = await uninstall({ paths, isForced: force, loadModule });
     if (!removed.ok) return fail(removed.problem);
     writeLine(["Removed:", ...removed.value.map((path) => `  ${path}`)].join("\n"));
+    if (identity.ok && config.ok)
+      await announceUninstall(config.value.controllers, identity.value, environment);
     if (identity.ok) writeLine(`Now revoke node ${identity.value.node} in the console, under Machines.`);
   });
 

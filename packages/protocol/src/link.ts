@@ -77,6 +77,8 @@ const inventoryReport = z.object({
   understands: rows(name).exactOptional(),
   /** The agent's directory in `/opt/bulkhead/releases`. Omitted if it is too old to update itself or is installed elsewhere. */
   release: name.exactOptional(),
+  /** Set by the controller, when the machine has said that its agent was removed. */
+  isUninstalled: z.literal(true).exactOptional(),
   /** The last update, if it was rolled back. */
   failedUpdate: z.object({ release: name, problem: sentence }).exactOptional(),
   /** Omitted unless a disk is nearly full. */
@@ -232,6 +234,8 @@ export const toController = z.discriminatedUnion("type", [
      * welcome, and the node's existing link is unaffected.
      */
     isQuestion: z.boolean().exactOptional(),
+    /** With `isQuestion`: the agent has just been removed from its machine. Controllers up to 0.5 ignore it. */
+    isUninstalled: z.boolean().exactOptional(),
   }),
   /** The agent's stored addresses, the announced ones that it could reach, and any error in saving them. */
   z.object({

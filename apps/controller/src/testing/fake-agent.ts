@@ -77,6 +77,8 @@ export class FakeAgent {
   isWelcome = false;
   /** The machine details in its hello; null imitates agent 0.1. */
   speaker: AgentIdentity | null = null;
+  /** Its next connection only says that it was removed. */
+  isUninstalled = false;
   /** The farewell refusals received from the controller. */
   readonly farewells: Refusal[] = [];
   /** The announced addresses that it claims to have reached. */
@@ -263,6 +265,7 @@ export class FakeAgent {
       nonce: this.#nonce,
       signature,
       appliedGeneration: this.generation,
+      ...(this.isUninstalled && { isQuestion: true, isUninstalled: true }),
       ...(this.tellsBundle && this.envelope ? { appliedDigest: bundleDigest(this.envelope) } : {}),
       ...(this.speaker ? { speaker: this.speaker, wantsSignedOrders: true, sendsShortReports: true } : {}),
     });

@@ -53,6 +53,9 @@ function partsOf({ services }: FleetSnapshot, name: string): Part[] {
 export function machineState(fleet: FleetSnapshot, name: string): MachineState {
   const node = fleet.nodes.find((one) => one.name === name);
   if (!node) return is("unreachable", `${name} is not enrolled.`);
+  if (node.isUninstalled) return uninstalled(node);
+  if (!node.online && node.cluster === null && !hasConnected(node))
+    return { ...is("standby", `${name} is enrolled, and its agent has not connected yet.`), ...setupLabel };
   const parts = partsOf(fleet, name);
   const found =
     whileSetUp(fleet, node, parts) ??
@@ -66,9 +69,21 @@ export function machineState(fleet: FleetSnapshot, name: string): MachineState {
   return is("maintenance", `${text} ${found.why ?? ""}`.trim());
 }
 
+export const hasConnected = ({ lastSeenAt, enrolledAt }: NodeSnapshot): boolean =>
+  (lastSeenAt ?? 0) > enrolledAt;
+
 const silent = (name: string) => is("unreachable", `${name} is not reporting to the controller.`);
 const has = (parts: readonly Part[], wanted: Part["health"]) => parts.some(({ health }) => health === wanted);
 const idsOf = (parts: readonly Part[]): string => formatList(parts.map(({ service }) => service.id));
+
+function uninstalled({ name, cluster }: NodeSnapshot): MachineState {
+  const why = `The agent was removed from ${name}`;
+  const found =
+    cluster === null
+      ? is("maintenance", `${why}.`)
+      : is("failing", `${why}, which still belongs to ${cluster}.`);
+  return { ...found, word: "Uninstalled" };
+}
 
 /** A connected machine of a new cluster or pair has nothing to report yet. */
 function whileSetUp(

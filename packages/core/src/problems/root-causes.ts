@@ -25,6 +25,7 @@ const explanations: readonly Explanation[] = [
       "policy-refused",
     ],
   },
+  { causes: ["node-uninstalled"], effects: ["member-not-reporting", "host-not-reporting", "host-lost"] },
   { causes: ["fence-failed", "node-unclean", "not-protected"], effects: ["member-not-reporting"] },
   {
     causes: ["no-interface", "no-dedicated-ip", "interface-is-port", "media-disconnected"],

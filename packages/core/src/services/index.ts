@@ -22,7 +22,7 @@ export { withPeersRecord } from "./peers-record.ts";
 export { firstPassMaxMs, hasFailedToStart, isStarting, probedGroups } from "./probed-starts.ts";
 export { judgeRule, ruleIdentity } from "./rule.ts";
 export * from "./service.ts";
-export { setupStepOf } from "./setup.ts";
+export { setupStepOf, waitForUsed } from "./setup.ts";
 export { strandedGroups } from "./stranded-groups.ts";
 export { strandedRules } from "./stranded-rules.ts";
 export { type TrackedService, track, withoutEvidence } from "./track.ts";

@@ -1,8 +1,8 @@
 /** A service from its first deployment until it works or fails. */
 import { expect, it } from "vitest";
 import { defineMessages } from "../fleet/index.ts";
-import type { ServiceIdentity, Status } from "./service.ts";
-import { setupStepOf } from "./setup.ts";
+import type { Service, ServiceIdentity, Status } from "./service.ts";
+import { setupStepOf, waitForUsed } from "./setup.ts";
 import { down, explain, unknown, up } from "./status.ts";
 import { type TrackedService, track } from "./track.ts";
 
@@ -53,4 +53,12 @@ it("is no longer being set up when it fails, or when the deployment gives up", (
 it("leaves the problems of a pair that has an established service", () => {
   const [service] = play([down("transition", why), "1"]);
   expect(setupStepOf([service!, { ...service!, isNew: false }], "data")).toBeUndefined();
+});
+
+it("waits for a used service only while that is being set up", () => {
+  const used = { id: "data/sql", isNew: true } as Service;
+  expect([waitForUsed([{ ...used, setupStep: "1" }]), waitForUsed([used])]).toEqual([
+    "Waiting for data/sql.",
+    undefined,
+  ]);
 });

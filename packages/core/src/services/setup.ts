@@ -25,3 +25,9 @@ export function setupStepOf(services: readonly Service[], place: string): string
     ? step
     : undefined;
 }
+
+/** A new service is still being set up while a service that it uses is. */
+export function waitForUsed(used: readonly Service[]): string | undefined {
+  const awaited = used.find(({ setupStep }) => setupStep !== undefined);
+  return awaited && `Waiting for ${awaited.id}.`;
+}

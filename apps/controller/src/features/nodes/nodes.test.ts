@@ -1,6 +1,8 @@
 /** A node's lifecycle from enrollment to revocation, and a controller restart. */
+
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { machineState } from "@bulkhead/api/conditions";
 import { beforeAll, describe, expect, it } from "vitest";
 import { fleetYaml, mailNodes, nodeNames } from "../../testing/fleet-file.ts";
 import { must, type Outputs } from "../../testing/rig.ts";
@@ -80,6 +82,35 @@ describe("a node that enrols again", () => {
 });
 
 describe("the end of a node and of the controller", () => {
+  it("shows a machine as uninstalled, without an alert, until an agent connects again", async () => {
+    const spare = story.rig.agent("mail-2", "machine-spare-1");
+    const { data } = await story.rig.mutate<{ token: string }>("nodes.createToken", { name: "spare-1" });
+    await spare.enrol(data.token);
+    const shown = async () => {
+      const fleet = await story.snapshot();
+      const problems = fleet.problems.filter(({ nodes }) => nodes.includes("spare-1"));
+      return [
+        machineState(fleet, "spare-1").word,
+        ...problems.map(({ code, severity }) => `${severity} ${code}`),
+      ];
+    };
+    await eventually(async () => expect(await shown()).toEqual(["Setting up", "note node-not-connected"]));
+    spare.connect();
+    await eventually(async () => expect(await shown()).toEqual(["Standby"]));
+    await spare.disconnect();
+    await eventually(async () => expect(await shown()).toEqual(["Unreachable", "warn node-not-reporting"]));
+    spare.isUninstalled = true;
+    spare.connect();
+    await eventually(async () => expect(await shown()).toEqual(["Uninstalled", "note node-uninstalled"]));
+    await spare.disconnect();
+    spare.isUninstalled = false;
+    spare.connect();
+    await eventually(async () => expect(await shown()).toEqual(["Standby"]));
+    await spare.disconnect();
+    await eventually(async () => expect(await shown()).toEqual(["Unreachable", "warn node-not-reporting"]));
+    await story.rig.mutate("nodes.revoke", { name: "spare-1" });
+  });
+
   it("revokes only what intent does not name, and ends the link at once", async () => {
     const refused = await story.rig.mutate("nodes.revoke", { name: "web-1" });
     expect(refused.status).toBe(409);

@@ -14,6 +14,7 @@ import {
   type TrackedService,
   track,
   type Verdict,
+  waitForUsed,
   withOutside,
   withoutEvidence,
   withUses,
@@ -200,8 +201,11 @@ export class ServiceMonitor {
       fresh += 1;
       if (now - node.statusAt > lateMs) late += 1;
     }
-    const step = services.some(({ service }) => service.isNew) && this.deploymentStepOf(policy.cluster);
-    return `${changedAt} ${fresh} ${late} ${step}`;
+    const setups = services.flatMap(({ service: { isNew, id } }) =>
+      isNew ? [id, ...(this.#uses.get(id) ?? [])] : [],
+    );
+    const steps = setups.map((id) => this.deploymentStepOf(id.slice(0, id.indexOf("/"))));
+    return `${changedAt} ${fresh} ${late} ${steps.join()}`;
   }
 
   /** Returns true if the plan has changed, in which case every place was judged. */
@@ -288,7 +292,9 @@ export class ServiceMonitor {
     const before = place.services[index] ?? null;
     const verdict = { ...withUses(own, used, now), ...(this.#pooled.has(identity.id) && pooled) };
     const deploymentStep =
-      (before?.service.isNew ?? isNew) ? this.deploymentStepOf(identity.cluster) : undefined;
+      (before?.service.isNew ?? isNew)
+        ? (this.deploymentStepOf(identity.cluster) ?? waitForUsed(used))
+        : undefined;
     const { tracked, changes } = track(before, { identity, verdict, now, isNew, deploymentStep });
     // `track` always builds its keys in the same order, and sorting them would cost five times as much as judging.
     const isSame = before && JSON.stringify(before.service) === JSON.stringify(tracked.service);

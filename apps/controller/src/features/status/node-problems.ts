@@ -1,5 +1,6 @@
 /** Problems that any node can have, whichever service it runs. They belong to the node's cluster or pair, if it has one. */
 import type { FleetSnapshot, NodeSnapshot } from "@bulkhead/api";
+import { hasConnected } from "@bulkhead/api/conditions";
 import { createProblem, type Place, type Problem } from "@bulkhead/core/problems";
 import { placesOf } from "./members.ts";
 
@@ -24,6 +25,12 @@ function worstProblem(node: NodeSnapshot, place: Place): Problem | null {
   const { name, clone, lastRefusal, stray } = node;
   const about = (topic: string) => ({ key: `${topic} ${name}`, subject: { kind: "node", name } }) as const;
   if (clone) return createProblem("duplicate-machine", place, { ...about("clone"), args: clone });
+  if (node.isUninstalled)
+    return createProblem("node-uninstalled", place, {
+      ...about("uninstalled"),
+      args: { node: name, cluster: node.cluster },
+      ...(node.cluster !== null && { severity: "warn" }),
+    });
   if (lastRefusal)
     return createProblem("policy-refused", place, {
       ...about("refusal"),
@@ -32,7 +39,7 @@ function worstProblem(node: NodeSnapshot, place: Place): Problem | null {
   // Clusters and pairs report their own offline members.
   if (!node.online && place.kind === "node") {
     const [details, since] = [{ ...about("silence"), args: { node: name } }, node.lastSeenAt ?? 0];
-    return since > node.enrolledAt
+    return hasConnected(node)
       ? createProblem("node-not-reporting", place, { ...details, since })
       : createProblem("node-not-connected", place, details);
   }

@@ -90,6 +90,13 @@ export const nodeCodes = {
     causes: "The work takes longer than planned, or nobody finished the maintenance.",
     fix: "Run `bulkhead maintain NODE --done`.",
   },
+  "node-uninstalled": {
+    title: "A node's agent was uninstalled",
+    severity: "note",
+    impact: "None, unless the node is still in the fleet file. Then it is a warning.",
+    causes: "An admin ran `bulkhead-agent uninstall` on the machine.",
+    fix: "Remove the node from the fleet file and run `bulkhead nodes revoke NAME`, or install the agent again.",
+  },
   "node-not-connected": {
     title: "A new node has not connected yet",
     severity: "note",

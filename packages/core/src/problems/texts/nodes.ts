@@ -93,6 +93,13 @@ export const nodeTexts = {
     message: `${nodes.length === 1 ? `${nodes[0]} is` : `${plural(nodes.length, "node")} of ${place} are`} waiting for a new policy.`,
   }),
   "node-not-reporting": notReporting,
+  "node-uninstalled": ({ node, cluster }: OfNode & { cluster: string | null }) => ({
+    message: `The agent on ${node} was uninstalled.`,
+    fix:
+      cluster === null
+        ? `Revoke ${node} under Machines, to remove it from the list.`
+        : `Remove ${node} from ${cluster} in the fleet file, or install the agent again.`,
+  }),
   "node-not-connected": ({ node }: OfNode) => ({
     message: `${node} is enrolled but has not connected yet.`,
     fix: connectionFix(node),

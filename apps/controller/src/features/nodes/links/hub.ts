@@ -2,6 +2,7 @@
  * Manages the agent links, at most one per node. It routes incoming frames to the live state and the database, and sends bundles and
  * commands. A node that connects with an outdated policy gets the current one.
  */
+
 import type { KeyObject } from "node:crypto";
 import type { AuditEvent } from "@bulkhead/core/audit";
 import type { Refusal } from "@bulkhead/core/fleet";
@@ -14,6 +15,7 @@ import type { AuditBacklog } from "../../../base/audit-backlog.ts";
 import type { Failures } from "../../../base/failures.ts";
 import type { FleetCache } from "../../../base/fleet-cache.ts";
 import { Hook } from "../../../base/hook.ts";
+import { lastInventory } from "../../../base/reports/last-inventory.ts";
 import type { LiveFleet } from "../../../base/reports/live-fleet.ts";
 import { memberStatus } from "../../../base/reports/member-status.ts";
 import type { NamedSecrets } from "../../secrets/named-secrets.ts";
@@ -125,6 +127,7 @@ export class AgentHub {
         onReady: (session, hello) => this.#seats.arrive(session, hello),
         onFormer: (session, hello, machine) =>
           this.#run(hello.node, () => this.#former.greet(session, hello, machine)),
+        onUninstalled: (node) => this.#run(node, () => this.#uninstalled(node)),
         onFrame: (session, frame) => this.#frame(session, frame.masked(this.#options.namedSecrets)),
         onPulse: (session, pulse) => this.#pulse(session, pulse),
         onEnd: (session, node, reason) => this.#ended(session, node, reason),
@@ -312,6 +315,21 @@ export class AgentHub {
     const { live, fleetCache, clock } = this.#options;
     live.inventory(node, inventory);
     this.#run(node, () => fleetCache.update({ name: node, inventory, seenAt: clock.nowMs() }));
+  }
+
+  /** The next agent's first inventory replaces the mark. If an agent still answers, the machine was a clone. */
+  async #uninstalled(node: string): Promise<void> {
+    const { fleetCache, live } = this.#options;
+    if (await this.ping(node)) return;
+    const row = fleetCache.node(node);
+    const inventory = row && lastInventory(row, live);
+    if (!inventory) return;
+    this.#inventory(node, { ...inventory, isUninstalled: true });
+    this.#audit(node, "node.event", {
+      kind: "uninstalled",
+      message: "The agent was uninstalled.",
+      objects: [],
+    });
   }
 
   #bundleResult(result: BundleResult): void {

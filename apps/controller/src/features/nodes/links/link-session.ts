@@ -62,6 +62,7 @@ interface SessionHandlers {
   onReady(session: LinkSession, hello: Hello): void;
   /** Called for an authenticated machine that was replaced or revoked. */
   onFormer(session: LinkSession, hello: Hello, machine: KnownMachine): void;
+  onUninstalled(node: string): void;
   onFrame(session: LinkSession, frame: Unmasked<NodeFrame>): void;
   /** Called for a report in which only the metrics changed. Return false to have it parsed and forwarded normally. */
   onPulse(session: LinkSession, pulse: UnparsedReport): boolean;
@@ -206,7 +207,7 @@ export class LinkSession {
       takesChanges: true,
       takesShortReports: true,
     });
-    if (hello.isQuestion) return;
+    if (hello.isQuestion) return hello.isUninstalled ? handlers.onUninstalled(hello.node) : undefined;
     this.#node = hello.node;
     if (machine.standing === "member") handlers.onReady(this, hello);
     else handlers.onFormer(this, hello, machine);
