@@ -38,6 +38,7 @@ export interface Snapshot {
   services: (ServiceSnapshot & { affectsClients: boolean })[];
   problems: {
     code: string;
+    key: string;
     severity: string;
     nodes: string[];
     place: { kind: string };

@@ -44,6 +44,15 @@ function missed({ fails = isDuring, shown = "down", stored = [outage], ...rest }
 describe("the judge of bench:truth", () => {
   const output = { code: 0, stdout: "", stderr: "" };
   const rolledBack = { ...output, code: 1, stdout: "deployment 1: rolled back", isRestored: true };
+  const double = { kind: "double", fails: (at: number) => at >= 2000, healedAt: 19_000 } as const;
+  const shownFrom = (from: number, state: string, message: string) =>
+    times.map((at) => ({
+      at,
+      services: [{ id: "sql", name: "sql", state: at < from ? "unknown" : state, reason: null }],
+      failingNodes: [],
+      problems: [{ key: "sql", message: at < from ? "db-1 failed" : message }],
+    }));
+  const story = { samples: shownFrom(9000, "down", "disk full") };
   const page = { at: 3000, contact: "all", type: "incident.begin", title: "down" };
 
   it.each<[string, Round, string[]]>([
@@ -55,6 +64,23 @@ describe("the judge of bench:truth", () => {
       ["green"],
     ],
     ["exit code 0 during an outage", { status: { ...output, from: 8000, to: 9000 } }, ["green"]],
+    ["a double fault shown as unknown", { ...double, shown: "unknown" }, ["double"]],
+    ["a double fault shown as down", { ...double, samples: shownFrom(9000, "down", "") }, []],
+    [
+      "a double fault shown as down too late",
+      { ...double, samples: shownFrom(18_000, "down", "") },
+      ["double"],
+    ],
+    [
+      "an entry with later words",
+      { ...story, entries: [{ at: 2000, key: "sql", text: "disk full" }] },
+      ["timeline"],
+    ],
+    [
+      "an entry with the words of its time",
+      { ...story, entries: [{ at: 9000, key: "sql", text: "disk full" }] },
+      [],
+    ],
     ["too little downtime", { stored: [{ from: 5000, to: 10_000 }] }, ["downtime"]],
     ["downtime that no client saw", { fails: () => false }, ["downtime"]],
     ["a page for planned work", { kind: "planned", notifications: [page] }, ["pages"]],

@@ -6,6 +6,8 @@ import { isPlanned } from "./scenarios.ts";
 export const measures = {
   green: { title: "Outages over 5 s that Bulkhead showed as up", goal: "0" },
   outside: { title: "Outages between client and server, shown as up for over 15 s", goal: "0" },
+  double: { title: "Double faults over 15 s that were not shown as down", goal: "0" },
+  timeline: { title: "Timeline entries that differ from what was shown at their time", goal: "0" },
   alarms: { title: "Alerts from a dead, slow or firewalled observer, or a scan", goal: "0" },
   downtime: { title: "Reported downtime against the client's", goal: "within 2 s or 20 %" },
   pages: { title: "Pages for planned work", goal: "0" },
@@ -23,6 +25,10 @@ export interface Verdict {
   outages: number;
   /** How long each outage between client and server was shown as up. */
   hiddenMs: number[];
+  /** How long after its start each outage of a double fault was last shown as anything but down. */
+  undecidedMs?: number[];
+  /** The timeline entries that could be compared with a sample. */
+  comparedEntries?: number;
   downtimes: { service: string; clientMs: number; reportedMs: number }[];
   /** Null unless the round is a harmful deployment. */
   harm: { ms: number; nodes: string[]; isRolledBack: boolean } | null;
@@ -179,7 +185,60 @@ function judgeNoise({ services, samples, notifications, error }: Recording): Ver
   return { ...noVerdict, misses };
 }
 
+/** Only the time before the healing counts. */
+function judgeDouble(recording: Recording): Verdict {
+  const { from, healedAt: to = recording.to, samples } = recording;
+  const undecidedMs = recording.services.flatMap(({ name, attempts }) =>
+    silencesOf(attempts, { from, to }, hiddenLimitMs).map((outage) => {
+      const last = samples.findLast(
+        ({ at, services }) =>
+          at < outage.to && services.some((one) => one.name === name && one.state !== "down"),
+      );
+      return Math.max(0, (last?.at ?? 0) - outage.from);
+    }),
+  );
+  const error = recording.error ?? (undecidedMs.length === 0 ? "the faults caused no outage" : null);
+  const misses: Verdict["misses"] = [
+    ...undecidedMs
+      .filter((ms) => ms > hiddenLimitMs)
+      .map((ms) => ({ measure: "double" as const, text: `not shown as down after ${seconds(ms)}` })),
+    ...(error === null ? [] : [{ measure: "finished" as const, text: error }]),
+  ];
+  return { ...noVerdict, undecidedMs, misses };
+}
+
+/** Incidents are updated once a second, and the samples are a quarter of a second apart. */
+const entrySlackMs = 2000;
+const withoutNumbers = (text: string): string => text.replace(/(?<![\w.-])\d[\d.,]*( (ms|s|min)\b)?/g, "");
+
+/** An entry can be dated before its problem was detected. It is then compared with the problem's first words. */
+function judgeTimeline({ entries = [], samples }: Recording): Pick<Verdict, "comparedEntries" | "misses"> {
+  const compared = entries.flatMap(({ at, key, text }) => {
+    const shown = samples.flatMap((sample) =>
+      (sample.problems ?? []).flatMap((one) => (one.key === key ? { at: sample.at, text: one.message } : [])),
+    );
+    const firstAt = shown.find((one) => one.at >= at)?.at ?? at;
+    const near = shown.filter((one) => one.at >= at - entrySlackMs && one.at <= firstAt + entrySlackMs);
+    // Words that no sample has may have been shown between two samples.
+    const wasSampled = shown.some((one) => withoutNumbers(one.text) === withoutNumbers(text));
+    return wasSampled && near.length > 0 ? { text, near } : [];
+  });
+  const misses = compared
+    .filter(({ text, near }) => !near.some((one) => withoutNumbers(one.text) === withoutNumbers(text)))
+    .map(({ text, near }) => ({
+      measure: "timeline" as const,
+      text: `the timeline says "${text}" for a time that showed "${near[0]?.text}"`,
+    }));
+  return { comparedEntries: compared.length, misses };
+}
+
 export function judge(recording: Recording): Verdict {
+  const [verdict, timeline] = [judgeStates(recording), judgeTimeline(recording)];
+  return { ...verdict, ...timeline, misses: [...verdict.misses, ...timeline.misses] };
+}
+
+function judgeStates(recording: Recording): Verdict {
+  if (recording.kind === "double") return judgeDouble(recording);
   if (recording.kind === "outside") return judgeOutside(recording);
   if (recording.kind === "noise") return judgeNoise(recording);
   const { kind, services, notifications, deployment, error } = recording;
@@ -228,12 +287,13 @@ export function judge(recording: Recording): Verdict {
 
 /** One line with the measured values of a round. */
 export function roundText({ name, from, to, load }: Recording, verdict: Verdict): string {
-  const { downtimes, hiddenMs, harm, connections, refused } = verdict;
+  const { downtimes, hiddenMs, undecidedMs = [], harm, connections, refused } = verdict;
   const facts = [
     ...downtimes
       .filter(({ clientMs, reportedMs }) => clientMs + reportedMs > 0)
       .map((item) => `${item.service} down ${seconds(item.clientMs)}, reported ${seconds(item.reportedMs)}`),
     ...hiddenMs.map((ms) => `shown as up for ${seconds(ms)}`),
+    ...undecidedMs.map((ms) => `shown as down after ${seconds(ms)}`),
     ...(harm === null ? [] : [`harm for ${seconds(harm.ms)} on ${harm.nodes.join(", ") || "no node"}`]),
     ...(connections === 0 ? [] : [`${refused} of ${connections} refused`]),
   ];

@@ -69,7 +69,10 @@ function resultTexts(verdicts: Verdict[]): Record<keyof typeof measures, string>
   const harmMs = Math.max(0, ...harms.map(({ ms }) => ms));
   const harmed = Math.max(0, ...harms.map(({ nodes }) => nodes.length));
   const hidden = verdicts.flatMap(({ hiddenMs }) => hiddenMs);
+  const undecided = verdicts.flatMap(({ undecidedMs = [] }) => undecidedMs);
   return {
+    double: `${missed("double")} of ${undecided.length}; down after at most ${seconds(Math.max(0, ...undecided))}`,
+    timeline: `${missed("timeline")} of ${sum(({ comparedEntries = 0 }) => comparedEntries)}`,
     outside: `${missed("outside")} of ${hidden.length}; at most ${seconds(Math.max(0, ...hidden))}`,
     alarms: `${missed("alarms")}`,
     green: `${missed("green")} of ${sum(({ outages }) => outages)}`,

@@ -45,10 +45,11 @@ export interface Sample {
   services: ServiceSnapshot[];
   /** Front hosts on which a probe fails, and nodes of the pair on which a resource has failed. */
   failingNodes: string[];
+  problems?: { key: string; message: string }[];
 }
 
 async function takeSample(): Promise<Sample> {
-  const { services, wlbs, mscs } = await snapshot();
+  const { services, wlbs, mscs, problems } = await snapshot();
   const hosts = wlbs
     .flatMap((cluster) => cluster.hosts)
     .filter(({ status }) => status?.rules.some(({ health }) => health === "failing"))
@@ -57,7 +58,12 @@ async function takeSample(): Promise<Sample> {
     .flatMap(({ view }) => view?.groups ?? [])
     .flatMap(({ resources }) => resources)
     .flatMap(({ state, owner }) => (state === "failed" && owner !== null ? [owner] : []));
-  return { at: Date.now(), services, failingNodes: [...hosts, ...owners] };
+  return {
+    at: Date.now(),
+    services,
+    failingNodes: [...hosts, ...owners],
+    problems: problems.map(({ key, message }) => ({ key, message })),
+  };
 }
 
 /** Polls the snapshot four times per second. The returned function stops polling and returns the samples. */
@@ -91,6 +97,27 @@ export async function storedOutages(service: ServiceSnapshot, period: Period): P
     ...period,
   });
   return periods.filter(({ state }) => state === "down" || state === "off");
+}
+
+export interface TimelineEntry {
+  at: number;
+  key: string;
+  text: string;
+}
+
+interface StoredProblem extends Omit<TimelineEntry, "at"> {
+  beganAt: number;
+  wordings?: Omit<TimelineEntry, "key">[];
+}
+
+export async function timelineEntries({ from, to }: Period): Promise<TimelineEntry[]> {
+  const incidents = await query<{ troubles: StoredProblem[] }[]>("incidents.list", {});
+  return incidents
+    .flatMap(({ troubles }) => troubles)
+    .flatMap(({ key, beganAt, text, wordings = [{ at: beganAt, text }] }) =>
+      wordings.map(({ at, text }) => ({ key, at, text })),
+    )
+    .filter(({ at }) => at >= from && at < to);
 }
 
 export interface Notification {

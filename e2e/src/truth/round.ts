@@ -23,6 +23,8 @@ import {
   startClient,
   startSampling,
   storedOutages,
+  type TimelineEntry,
+  timelineEntries,
 } from "./observers.ts";
 import type { Scenario, Steps } from "./scenarios.ts";
 
@@ -38,6 +40,10 @@ export interface Recording extends Period {
   status: (ProcessResult & Period) | null;
   /** The result of `bulkhead apply`, and whether the fleet file then had its previous content. */
   deployment: (ProcessResult & { isRestored: boolean }) | null;
+  /** When a double fault began to be healed. */
+  healedAt?: number;
+  /** The entries of the incidents' timelines that fall into the round. */
+  entries?: TimelineEntry[];
   /** Why the scenario did not finish, or the lab did not recover. */
   error: string | null;
 }
@@ -69,7 +75,7 @@ export async function waitUntilUp(names: string[]): Promise<void> {
   });
 }
 
-type StepResults = Pick<Recording, "name" | "status" | "deployment">;
+type StepResults = Pick<Recording, "name" | "status" | "deployment" | "healedAt">;
 
 function stepsFor(results: StepResults, random: Random, file: string): Steps {
   return {
@@ -81,6 +87,9 @@ function stepsFor(results: StepResults, random: Random, file: string): Steps {
       await delay(random.between(5500, 6500));
       const from = Date.now();
       results.status = { ...(await bulkhead("status")), from, to: Date.now() };
+    },
+    beginHealing() {
+      results.healedAt = Date.now();
     },
     async command(...args) {
       const { code, stdout, stderr } = await bulkhead(...args);
@@ -130,10 +139,22 @@ export async function runRound(scenario: Scenario, random: Random, contacts: Con
       stored: await storedOutages(service, { from, to }),
     });
   }
+  const entries = await timelineEntries({ from, to });
   if ((await currentFile()) !== file) await applyEdited(() => file);
   await scenario.cleanUp?.();
   if (error !== null) await restoreLab();
   const notifications = contacts.received.splice(0);
   const load = Math.round(loadavg()[0] ?? 0);
-  return { ...results, kind: scenario.kind, from, to, load, services, samples, notifications, error };
+  return {
+    ...results,
+    kind: scenario.kind,
+    from,
+    to,
+    load,
+    services,
+    samples,
+    entries,
+    notifications,
+    error,
+  };
 }

@@ -11,6 +11,8 @@ export interface Steps {
   note(detail: string): void;
   /** Keeps a fault in place for more than five seconds, and runs `bulkhead status` during it. */
   hold(): Promise<void>;
+  /** Ends the time that counts for a double fault. */
+  beginHealing(): void;
   /** Runs a `bulkhead` command that must succeed. */
   command(...args: string[]): Promise<void>;
   /** Applies an edit of the current fleet file with the CLI. The round restores the file afterward. */
@@ -20,7 +22,7 @@ export interface Steps {
 export interface Scenario {
   name: string;
   /** `planned`, `move` and `harmless` must notify no contact point, and a `move` must refuse no connection. `outside` is a fault that the nodes' own checks miss, and `noise` one that harms no client. */
-  kind: "fault" | "planned" | "move" | "harmless" | "harmful" | "outside" | "noise";
+  kind: "fault" | "planned" | "move" | "harmless" | "harmful" | "outside" | "noise" | "double";
   tier: "front" | "back";
   /** Takes 20 s or more, so a benchmark runs it only once. */
   isSlow?: true;

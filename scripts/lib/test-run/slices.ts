@@ -272,6 +272,10 @@ export const slices: readonly Slice[] = [
     ...plannedLab,
     files: ["pauses", "left-behind"],
   }),
+  slice("planned-throttled", "Moves and drains on slow machines, with a slow witness and elections", {
+    ...plannedLab,
+    files: ["throttled"],
+  }),
   slice("planned-replica", "100 moves with a replica", { ...plannedLab, files: ["moves"] }),
   slice("planned-shared-disk", "100 moves with a shared disk", {
     ...plannedLab,
