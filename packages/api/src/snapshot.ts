@@ -46,6 +46,8 @@ export interface NodeSnapshot {
   lastRefusal: Refusal | null;
   /** Present if installed updates are waiting for a reboot. `nodes.get` has the reason. */
   needsReboot?: true;
+  /** Present if the machine has said that its agent was removed. */
+  isUninstalled?: true;
   /** Absent if the agent does not report it. */
   platform?: NodePlatform;
   /** Present if the node runs a policy that this controller did not issue or has no record of. */
@@ -292,7 +294,11 @@ export interface MscsSnapshot {
   /** Manual changes to Pacemaker's configuration since the policy was applied, one sentence each. */
   drift: string[];
   /** Running and recently finished operations of both nodes, newest first. */
-  acts: (PairOperation & { node: string })[];
+  acts: (PairOperation & {
+    node: string;
+    /** Present if the text names machines of other clusters. A limited role gets this text instead. */
+    withoutNames?: Pick<PairOperation, "message" | "steps">;
+  })[];
   /** The most recent failovers, newest first, at most 32. `mscs.history` returns all of them. */
   failovers: FailoverRecord[];
   /** The pair's problems, worst first. Without a current view, only the missing reports are listed. */

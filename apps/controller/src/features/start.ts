@@ -69,6 +69,7 @@ export async function startFeatures(
   const problems = () => all.problems();
   const status = all.add(
     startStatus(base, {
+      secrets,
       nodes,
       services,
       deployments,
@@ -76,6 +77,7 @@ export async function startFeatures(
       agentUpdates,
       history,
       maintenance,
+      pools,
       backups,
       problems,
     }),

@@ -87,7 +87,10 @@ export function ownFleet(fleet: FleetSnapshot, clusters: readonly string[]): Fle
     }),
     services: fleet.services.filter(({ cluster }) => isOwn({ name: cluster })),
     wlbs: fleet.wlbs.filter(isOwn),
-    mscs: fleet.mscs.filter(isOwn),
+    mscs: fleet.mscs.filter(isOwn).map((pair) => ({
+      ...pair,
+      acts: pair.acts.map(({ withoutNames, ...act }) => ({ ...act, ...withoutNames })),
+    })),
     ...(plannedWork.length > 0 ? { plannedWork } : {}),
     violations,
     problems: fleet.problems.filter(isOwnProblem),

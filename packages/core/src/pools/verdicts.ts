@@ -10,6 +10,17 @@ export type PoolAnswer = { pooler: Pooler } & (
   | { report?: never; error: string }
 );
 
+/** The answer for those who may see only the pair: without the name of another cluster's machine, and without the text that it sent. */
+export function withoutForeignNames(answer: PoolAnswer, pair: string): PoolAnswer {
+  const { pooler, report } = answer;
+  if (pooler.cluster === pair) return answer;
+  const unnamed = { ...pooler, node: "application hosts" };
+  if (!report) return { pooler: unnamed, error: "PgBouncer or its agent did not respond as expected" };
+  const databases = report.databases.map(({ state }) => ({ name: "a database", state }));
+  const transactions = report.transactions?.map(() => ({ backend: "", text: "" }));
+  return { pooler: unnamed, report: { ...report, databases, ...(transactions && { transactions }) } };
+}
+
 export function canPause({ report }: PoolAnswer): boolean {
   return report?.databases.some(({ state }) => state === "pausable") ?? false;
 }
@@ -33,7 +44,7 @@ export function poolDefects({ pooler: { addresses, settings }, report, error }: 
     ];
   const { databases, waitLimitMs } = report;
   const named = (wanted: string): string =>
-    formatList(databases.filter(({ state }) => state === wanted).map(({ name }) => name));
+    formatList([...new Set(databases.filter(({ state }) => state === wanted).map(({ name }) => name))]);
   const checks: [isFound: unknown, code: PoolDefect["code"], cause: string, fix: string][] = [
     [
       databases.length === 0 && !report.hasWildcard,
@@ -105,7 +116,7 @@ export function longTransactions(
   const careful = (["give-up", "wait"] as const).find((choice) =>
     open.some(({ settings }) => settings.longTransactions === choice),
   );
-  const names = open.slice(0, 3).map(({ node, text }) => `on ${node}, ${text}`);
+  const names = [...new Set(open.map(({ node, text }) => `on ${node}${text && `, ${text}`}`))].slice(0, 3);
   return {
     choice: chosen ?? careful ?? "proceed",
     text: `${open.length === 1 ? "a long transaction" : `${open.length} long transactions`} (${names.join("; ")})`,

@@ -28,7 +28,7 @@ export function literalRedactions(values: readonly string[]): Redactions {
 
 /** The fields of the type `sentence`, whose whole content may be a secret. In others, a single word is a name, state or ID. */
 const freeText =
-  /^(|wanted|found|said|why|detail|output|cause|reason|cure|problem|needs|risk|outage|loss|note|evidence|obstacles?|failureLog|engineBlind|pendingLinks)$|(text|message|failure|error|warnings?|Fix)$/i;
+  /^(|wanted|found|said|why|detail|output|cause|reason|cure|problem|needs|risk|outage|loss|note|evidence|obstacles?|failureLog|engineBlind|pendingLinks|expect|contains|bodyContains)$|(text|message|failure|error|warnings?|Fix)$/i;
 /** Values shorter than this match only as whole words. */
 const wholeWordBelow = 8;
 /** Pacemaker truncates long messages, so a prefix of this length also counts as a match. */
@@ -41,7 +41,7 @@ export function redact<T>(report: T, redactions: Redactions): T {
   return mapStrings(report, (text, place) => {
     const present = values.filter((value) => text.includes(value.slice(0, prefixMatchLength)));
     if (present.length === 0) return text;
-    if (place.kind === "other" && !/\s/.test(text) && !isFreeText(text, place)) return text;
+    if (place.kind === "other" && mayBeName(text) && !isFreeText(text, place)) return text;
     let result = "";
     for (let at = 0; at < text.length; ) {
       const lengths = present.map((value) => matchLength(text, at, value));
@@ -52,6 +52,9 @@ export function redact<T>(report: T, redactions: Redactions): T {
     return result;
   });
 }
+
+/** Names, IDs, addresses and paths decide what Bulkhead does, so they stay as they are. */
+const mayBeName = (text: string): boolean => !/[\s=?&"']|:\/\//.test(text);
 
 function isFreeText(word: string, { key, parents }: StringLocation): boolean {
   // Some objects have a code under these names.

@@ -1,17 +1,26 @@
 /** Pauses PgBouncer around planned work, and reconnects it after any other outage. See docs/guides/pgbouncer.md. */
+import type { MscsSnapshot } from "@bulkhead/api";
 import { type PoolAnswer, type Pooler, poolersOf } from "@bulkhead/core/pools";
 import { isServed, serviceId } from "@bulkhead/core/services";
 import type { Base, Feature } from "../../base/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
 import type { ServicesFeature } from "../services/feature.ts";
 import { type Operation, PausedOperation } from "./paused-operation.ts";
+import { PoolNotes } from "./pool-notes.ts";
 import { canPausePools, PoolSessions } from "./pool-sessions.ts";
+
+type Act = MscsSnapshot["acts"][number];
+
+/** A pair's report lists only its latest operations. */
+const notesMax = 1_000;
 
 export interface PoolsFeature extends Feature {
   /** Whether an operation of this pair on this node can pause the pools. */
   support(pair: string, node: string): "no-pools" | "old-agent" | "ready";
   /** Call it right after the command is sent. */
-  accompany(pair: string, operation: Omit<Operation, "poolersOf" | "setWaiting">): PausedOperation;
+  accompany(pair: string, operation: Omit<Operation, "notes" | "poolersOf" | "setWaiting">): PausedOperation;
+  /** The operation with the names of other clusters' machines and transactions. */
+  withNames(act: Act): Act;
   /** Reads the pools on the machines of a cluster or pair. */
   inspect(cluster: string): Promise<PoolAnswer[]>;
 }
@@ -27,6 +36,7 @@ export function startPools(
   /** The groups that are down, other than by a command that has paused their pools. */
   const interrupted = new Set<string>();
   const running = new Map<string, string>();
+  const notesById = new Map<string, PoolNotes>();
 
   async function visit(list: Pooler[], shouldReconnect: boolean): Promise<PoolAnswer[]> {
     const sessions = new PoolSessions(options, list);
@@ -51,8 +61,12 @@ export function startPools(
       return canPausePools(options, node) ? "ready" : "old-agent";
     },
     accompany(pair, operation) {
+      const notes = new PoolNotes(pair, log);
+      notesById.set(operation.id, notes);
+      if (notesById.size > notesMax) notesById.delete([...notesById.keys()][0] ?? "");
       const paused = new PausedOperation(options, {
         ...operation,
+        notes,
         setWaiting: (group, isWaiting) => services.monitor.setWaiting(serviceId(pair, group), isWaiting),
         poolersOf: (groups) => poolers((id) => groups.some((group) => serviceId(pair, group) === id)),
       });
@@ -63,6 +77,7 @@ export function startPools(
         .finally(() => running.delete(operation.id));
       return paused;
     },
+    withNames: (act) => notesById.get(act.id)?.withNames(act) ?? act,
     inspect: (cluster) =>
       visit(
         poolers(() => true).filter((pooler) => pooler.cluster === cluster),

@@ -13,6 +13,7 @@ import {
   withCommonTimes,
 } from "@bulkhead/core/pools";
 import { readHandoverStops } from "@bulkhead/protocol";
+import type { PoolNotes } from "./pool-notes.ts";
 import { canPausePools, type PoolOptions, PoolSessions, stepTimeoutMs } from "./pool-sessions.ts";
 
 export interface Operation {
@@ -25,6 +26,7 @@ export interface Operation {
   choice: LongTransactionChoice | undefined;
   /** How long it may wait for long transactions. */
   patienceMs: number;
+  notes: PoolNotes;
   poolersOf(groups: string[]): Pooler[];
   setWaiting(group: string, isWaiting: boolean): void;
 }
@@ -53,7 +55,7 @@ const pauseAgainMs = 15_000;
 const latePatienceMs = demotionHoldS * 1000 - stepTimeoutMs - 2_000;
 
 export class PausedOperation {
-  readonly notes: string[] = [];
+  readonly notes: PoolNotes;
   readonly #options: PoolOptions;
   readonly #operation: Operation;
   readonly #decision = Promise.withResolvers<Objection | null>();
@@ -63,6 +65,7 @@ export class PausedOperation {
   constructor(options: PoolOptions, operation: Operation) {
     this.#options = options;
     this.#operation = operation;
+    this.notes = operation.notes;
   }
 
   /** Call it right after the command is sent. */
@@ -88,7 +91,7 @@ export class PausedOperation {
     try {
       this.#hold([]);
       const [opened, isHeld] = await Promise.all([sessions.send("open"), this.#holdDemotion(held, "set")]);
-      this.notes.push(...unpausedNotes(opened));
+      this.notes.add(opened, unpausedNotes);
       let pause = await this.#pause(sessions, opened.filter(canPause));
       this.#decision.resolve(pause.objection ?? null);
       if (pause.objection) return await this.#say("stop", { text: pause.objection.text });
@@ -100,14 +103,14 @@ export class PausedOperation {
       const isOver = next.then((answer) => answer !== undefined);
       const keepOpen = (): void => void sessions.send("watch", pause.pools);
       if (isLate && !(await this.#awaitDemotion(held, isOver, keepOpen))) {
-        this.notes.push("PgBouncer was not paused, because no demotion waited for it.");
+        this.notes.results.push("PgBouncer was not paused, because no demotion waited for it.");
         return await next;
       }
       const writable = this.#awaitWrites(pooled, pause.pools);
       if (isLate) pause = await this.#pause(sessions, pause.pools, held);
       void this.#holdDemotion(held, "release");
       await anyTrue([writable, isOver]);
-      this.notes.push(...resumedNotes(await sessions.send("resume", pause.pools)));
+      this.notes.add(await sessions.send("resume", pause.pools), resumedNotes);
     } finally {
       void this.#holdDemotion(held, "release");
       void sessions.send("close");
@@ -125,21 +128,22 @@ export class PausedOperation {
       const failed = answers.filter(({ report }) => !report);
       // Its pause may still take effect.
       void sessions.send("close", failed);
-      this.notes.push(...unpausedNotes(failed));
+      this.notes.add(failed, unpausedNotes);
       pools = answers.filter(canPause);
       const long = longTransactions(pools, this.#operation.choice);
       if (long === null) return { pools, hasMetLong };
       hasMetLong = true;
+      const which = this.notes.text(pools, (all) => [longTransactions(all, long.choice)?.text ?? ""]);
       if (long.choice === "proceed" || (demotion && clock.monotonicMs() >= endsAt)) {
-        this.notes.push(
-          `${long.choice === "proceed" ? "Did not wait" : "Could not wait any longer"} for ${long.text}.`,
+        this.notes.results.push(
+          `${long.choice === "proceed" ? "Did not wait" : "Could not wait any longer"} for ${which}.`,
         );
         return { pools, hasMetLong };
       }
       await sessions.send("release", pools);
       const isFinal = long.choice === "give-up";
       if (!isFinal) {
-        this.#hold(pools, `Waiting for ${long.text}`);
+        this.#hold(pools, `Waiting for ${which}`);
         if (demotion) this.#operation.setWaiting(demotion.group, true);
         await this.#watch(sessions, pools, Math.min(endsAt, clock.monotonicMs() + pauseAgainMs));
         if (demotion) this.#operation.setWaiting(demotion.group, false);
@@ -147,7 +151,7 @@ export class PausedOperation {
       const how = this.#operation.isForJob
         ? "by setting pgbouncer.longTransactions to proceed in the fleet file"
         : 'with the choice "proceed"';
-      const text = `Nothing was stopped, because of ${long.text}. Try again later, or let long transactions fail ${how}`;
+      const text = `Nothing was stopped, because of ${which}. Try again later, or let long transactions fail ${how}`;
       if (!demotion && (isFinal || clock.monotonicMs() >= endsAt))
         return { pools, hasMetLong, objection: { isFinal, text } };
     }
@@ -213,7 +217,7 @@ export class PausedOperation {
   }
 
   #go(): Promise<HandoverStops | undefined> {
-    return this.#say("go", { text: this.notes.join(" ").slice(0, 1_000) });
+    return this.#say("go", { text: this.notes.results.join(" ").slice(0, 1_000) });
   }
 
   /** Undefined if the node doesn't answer. */

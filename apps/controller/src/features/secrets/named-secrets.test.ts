@@ -8,6 +8,7 @@ import { beforeAll, describe, expect, it } from "vitest";
 import { commandLine } from "../../testing/command-line.ts";
 import { mailNodes, twoPairsYaml, withPowerWait } from "../../testing/fleet-file.ts";
 import type { Outputs } from "../../testing/rig.ts";
+import { procedures, sampleRequests } from "../../testing/sample-requests.ts";
 import { mscsStatus, ruleView, wlbsStatus } from "../../testing/statuses.ts";
 import { eventually, startStory } from "../../testing/story.ts";
 import { skipWatchPeriods, useTimeTravel } from "../../testing/time-travel.ts";
@@ -65,23 +66,18 @@ async function dump(): Promise<string> {
   return text;
 }
 
-/** Every answer that could repeat the fleet file or a node's report, by route. */
+/** The answers of every query of the router, and of the other routes. */
 async function everything(who: Visitor, { withExport = true } = {}): Promise<Record<string, string>> {
   const plans = (await root().query<PlanView[]>("plans.list")).data;
-  const queries: [string, object][] = [
-    ...[
-      "plans.list",
-      "intent.current",
-      "deployments.list",
-      "fleet.snapshot",
-      "nodes.list",
-      "incidents.list",
-      "secrets.list",
-      "audit.targets",
-    ].map((path): [string, object] => [path, {}]),
-    ["audit.list", { limit: 500 }],
-    ["mscs.drift", { cluster: "data" }],
-    ["mscs.history", { cluster: "data" }],
+  const firstId = async (path: string) =>
+    (await root().query<{ id: string }[]>(path, {})).data[0]?.id ?? "none";
+  const [deployment, incident] = [await firstId("deployments.list"), await firstId("incidents.list")];
+  const [plan, report] = [plans[0]?.id ?? "none", await firstId("mscs.validations")];
+  const samples = sampleRequests({ webJob: deployment, deployment, incident, plan, report, hash: "" });
+  const queries: [string, unknown][] = [
+    ...procedures
+      .filter(({ type }) => type === "query")
+      .map(({ path }): [string, unknown] => [path, samples[path]?.[0] ?? {}]),
     ["wlbs.ask", { cluster: "web", verb: "params" }],
     ...plans.map(({ id }): [string, object] => ["plans.get", { id }]),
   ];
@@ -248,7 +244,9 @@ describe("a named secret", () => {
 });
 
 describe("a literal", () => {
-  const probe = "probe: { script: { command: /bin/check, args: [--token, Literal-3] } }";
+  // The last argument repeats the pair's password, and doesn't look like one.
+  const probe =
+    "probe: { script: { command: /bin/check, args: [--token, Literal-3, -v, -x, -y, -z, app/Literal-1] } }";
   const yaml = `# The old password was Literal-0.\n${inData(
     `${mysql("Literal-1")}\n          worker: { type: genericApplication, command: /bin/worker --password Literal-2 }`,
   ).replace("affinity: none", `affinity: none, ${probe}`)}`;
@@ -264,7 +262,7 @@ describe("a literal", () => {
 
   it("cannot be replaced by its mask", async () => {
     const { data } = await (await tokenOf("operator")).query<{ yaml: string }>("intent.current");
-    expect(errors(await plan(data.yaml))).toEqual(["B-secret", "B-secret", "B-secret"]);
+    expect(errors(await plan(data.yaml))).toEqual(["B-secret", "B-secret", "B-secret", "B-secret"]);
     expect((await root().mutate("secrets.set", { name: "db", value: "********" })).status).toBe(400);
   });
 

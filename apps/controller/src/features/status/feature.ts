@@ -9,6 +9,8 @@ import type { HistoryFeature } from "../history/feature.ts";
 import type { KeyRotationFeature } from "../key-rotation/feature.ts";
 import type { MaintenanceFeature } from "../maintenance/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
+import type { PoolsFeature } from "../pools/feature.ts";
+import type { SecretsFeature } from "../secrets/feature.ts";
 import type { ServicesFeature } from "../services/feature.ts";
 import { MetricsPoller } from "./metrics-poller.ts";
 import { fleetService } from "./service.ts";
@@ -20,12 +22,14 @@ export interface StatusFeature extends Feature {
 }
 
 interface Uses {
+  secrets: SecretsFeature;
   nodes: NodesFeature;
   services: ServicesFeature;
   deployments: DeploymentsFeature;
   keyRotation: KeyRotationFeature;
   agentUpdates: AgentUpdatesFeature;
   history: HistoryFeature;
+  pools: PoolsFeature;
   backups: BackupsFeature;
   maintenance: MaintenanceFeature;
   /** The problems that all features contribute. */
@@ -45,7 +49,8 @@ export function startStatus(base: Base, uses: Uses): StatusFeature {
     failedTestsOf: (pair) => history.proofs.failedTests(pair),
     keyRotationOf: (cluster) => keyRotation.rotations.view(cluster),
     failoversOf: (pair) => history.failovers.recent(pair),
-    shownOperation: (act) => history.reviews.shown(act),
+    shownOperation: (act) => uses.pools.withNames(history.reviews.shown(act)),
+    withoutLiterals: (part) => uses.secrets.namedSecrets.withoutLiterals(null, part),
     windows: () => maintenance.windows(),
     agentNewsOf: (row) => agentUpdates.updates.view(row),
     otherProblems: () => [...base.health.problems, ...uses.problems()],

@@ -51,6 +51,8 @@ export interface SnapshotOptions {
   failoversOf(pair: string): readonly FailoverRecord[];
   failedTestsOf?: (pair: MscsPolicy) => { node: string; failure: string }[];
   shownOperation: (act: MscsSnapshot["acts"][number]) => MscsSnapshot["acts"][number];
+  /** A policy can repeat a secret that is recognized in another field, or in another cluster. */
+  withoutLiterals?<T>(part: T): T;
   windows(): readonly MaintenanceWindow[];
   agentNewsOf(row: NodeRow): AgentUpdateStatus | null;
   /** Problems of the controller itself and of its other features. */
@@ -206,7 +208,8 @@ export class SnapshotBuilder {
       failedTests: failedTestsOf?.(policy) ?? [],
       now,
     });
-    return { pair: { ...pair, acts: pair.acts.map(shownOperation) }, problems };
+    const groups = this.#options.withoutLiterals?.(pair.groups) ?? pair.groups;
+    return { pair: { ...pair, groups, acts: pair.acts.map(shownOperation) }, problems };
   }
 
   #cluster(policy: WlbsPolicy, nodes: readonly NodeRow[] | undefined, now: number): WlbsView {
@@ -227,6 +230,8 @@ export class SnapshotBuilder {
     const known = cached?.policy === policy && cached.stamp === stamp ? cached.view : undefined;
     const storedLastSeenAt = (node: string) => fleetCache.node(node)?.lastSeenAt ?? null;
     const view = wlbsView({ policy, live, keyRotation, keepalived, storedLastSeenAt, known, now });
+    const { rules } = view.cluster;
+    if (rules !== known?.cluster.rules) view.cluster.rules = this.#options.withoutLiterals?.(rules) ?? rules;
     this.#clusters.set(policy.cluster, { policy, stamp, view });
     return view;
   }
@@ -269,6 +274,7 @@ function nodeView(row: NodeRow, policy: NodePolicy | null, live: LiveFleet): Nod
     agentVersion: inventory?.agentVersion ?? "",
     addresses: inventory?.addresses ?? [],
     ...(inventory?.system?.reboot.state === "required" ? { needsReboot: true } : {}),
+    ...(inventory?.isUninstalled && !entry?.online && { isUninstalled: true }),
     ...(inventory?.system?.platform && { platform: inventory.system.platform }),
     generation: { desired: row.desiredGeneration, applied: row.appliedGeneration },
     // A refusal only matters while the node lacks its desired policy. Other refusals are in the audit log.

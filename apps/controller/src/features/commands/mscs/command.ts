@@ -14,6 +14,7 @@ import {
   moveWarnings,
   type PairCommand,
   type PairOperation,
+  pairTimeLimits,
   promotionLoss,
   refusePairCommand,
   resolvePairCommand,
@@ -32,10 +33,6 @@ import { reviewOf } from "./move-review.ts";
 import { type MscsServiceOptions, nodesToAsk, pairOf, pairUnreachable, respondingNodes } from "./pairs.ts";
 import { afterProbes } from "./probe-review.ts";
 
-/** The node responds once the operation has started, which can require a Pacemaker query. */
-const beginTimeoutMs = 20_000;
-/** For awaited commands. Stopping a database can be slow. */
-const endTimeoutMs = 60_000;
 /** Used until the node reports the actual deadline. */
 const defaultDeadlineMs = 600_000;
 /** How long a command waits for long transactions. A job tries again until its drain timeout. */
@@ -177,7 +174,7 @@ async function begin(options: MscsServiceOptions, actor: Actor, begun: CheckedCo
     wait: String(isAwaited),
     ...(support === "ready" && { handover: "true" }),
   };
-  const timeoutMs = isAwaited ? endTimeoutMs : beginTimeoutMs;
+  const timeoutMs = pairTimeLimits(policy.tokenMs)[isAwaited ? "commandEnd" : "commandBegin"];
   const forgetOrder = live.expectOrder(counts, order);
   const sending = Promise.all(
     all.map(async (node) => {
@@ -225,7 +222,7 @@ async function afterPause({
   const objection = await decided;
   return objection
     ? { state: objection.isFinal ? "refused" : "failed", message: `${objection.text}.` }
-    : { warnings: [...notes] };
+    : { warnings: [...notes.results] };
 }
 
 async function runUndo(
