@@ -44,7 +44,7 @@ async function whileThrottled(work: () => Promise<void>): Promise<void> {
 }
 
 const elections = async () =>
-  Number(await sh("db-1", "journalctl -b -u pacemaker | grep -c -- '-> S_ELECTION'"));
+  Number(await sh("db-1", "journalctl -b -u pacemaker | grep -- '-> S_ELECTION' | wc -l"));
 
 beforeAll(async () => {
   await steadyTraffic("stop");

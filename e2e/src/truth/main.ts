@@ -6,7 +6,8 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { parseArgs } from "node:util";
 import { type Random, randomFrom } from "@bulkhead/testkit/random";
-import { restoreLab, steadyTraffic } from "../fleet.ts";
+import { restoreLab, steadyTraffic, webHosts } from "../fleet.ts";
+import { bulkhead } from "../system.ts";
 import { scenarioNamed, scenarios } from "./catalog.ts";
 import { judge, measures, roundText, seconds, type Verdict } from "./judge.ts";
 import { addContacts, waitForNoIncident } from "./observers.ts";
@@ -102,6 +103,12 @@ function tableText(verdicts: Verdict[]): string {
 const missLines = ({ recording, verdict }: Round): string[] =>
   verdict.misses.map(({ text }) => `MISSED in ${recording.name}: ${text}`);
 
+/** A host whose probe keeps failing stays out for longer each time, until its server is restarted through Bulkhead. */
+async function endRelapses({ samples }: Recording): Promise<void> {
+  const failed = webHosts.filter((host) => samples.some(({ failingNodes }) => failingNodes.includes(host)));
+  for (const host of failed) await bulkhead("restart", host, "nginx.service", "--yes");
+}
+
 async function runRounds(seed: number): Promise<Round[]> {
   const random = randomFrom(seed);
   const drawn = drawScenarios(random);
@@ -116,6 +123,7 @@ async function runRounds(seed: number): Promise<Round[]> {
       const recording = await runRound(scenario, random, contacts);
       const round = { recording, verdict: judge(recording) };
       rounds.push(round);
+      await endRelapses(recording);
       console.error(`  ${rounds.length}. ${roundText(recording, round.verdict)}`);
       for (const line of missLines(round)) console.error(`     ${line}`);
       if (values.json === undefined) continue;
