@@ -43,8 +43,11 @@ async function whileThrottled(work: () => Promise<void>): Promise<void> {
   }
 }
 
-const elections = async () =>
-  Number(await sh("db-1", "journalctl -b -u pacemaker | grep -- '-> S_ELECTION' | wc -l"));
+/** Only the coordinator logs them. */
+async function elections(): Promise<number> {
+  const count = "journalctl -b -u pacemaker | grep -- '-> S_ELECTION' | wc -l";
+  return Number(await sh("db-1", count)) + Number(await sh("db-2", count));
+}
 
 beforeAll(async () => {
   await steadyTraffic("stop");
