@@ -97,7 +97,7 @@ export const nodeTexts = {
     message: `The agent on ${node} was uninstalled.`,
     fix:
       cluster === null
-        ? `Revoke ${node} under Machines, to remove it from the list.`
+        ? `If you no longer need ${node}, revoke it under Machines.`
         : `Remove ${node} from ${cluster} in the fleet file, or install the agent again.`,
   }),
   "node-not-connected": ({ node }: OfNode) => ({
