@@ -21,7 +21,8 @@ const integration = [
   "agents/mscs/src/{clients/client-mirror,inspector/facts/node-facts}.test.ts",
   "agents/mscs/src/ocf-!(replicated-rules).test.ts",
   "agents/mscs/src/{operations/operations,inspector/postgres/collector}.test.ts",
-  "agents/node/src/{await-drained,bundle,install,local-commands}.test.ts",
+  "agents/node/src/{bundle,install}.test.ts",
+  "agents/node/src/commands/{await-drained,local-commands}.test.ts",
   "packages/db/src/connection/psql.test.ts",
   "packages/pacemaker/src/{cib/schedule-clones,corosync/nss}.test.ts",
 ];

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { bundleAgent } from "../build.mjs";
-import { loaders, moduleLoader } from "./service-modules.ts";
+import { loaders, moduleLoader } from "./modules/service-modules.ts";
 import { runProgram } from "./testing/run-program.ts";
 
 interface Output {

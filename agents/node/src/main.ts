@@ -3,54 +3,49 @@
  * for admins. No command takes a secret as an argument.
  */
 
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { wlbsCommand } from "@bulkhead/core/fields";
 import { errorText, type MachineRole, machineRoleNames } from "@bulkhead/core/fleet";
 import type { CommandResult } from "@bulkhead/protocol";
-import { createLogger, requestLocalServer, runCommand, systemClock } from "@bulkhead/runtime";
+import { requestLocalServer, runCommand, systemClock } from "@bulkhead/runtime";
 import { Argument, Command, CommanderError, InvalidArgumentError } from "commander";
-import { Agent } from "./agent.ts";
-import { loadConfig, storeConfig } from "./config.ts";
-import { yesOption } from "./confirm-outage.ts";
+import { loadConfig } from "./base/config.ts";
+import { loadIdentity } from "./base/identity.ts";
+import { nodePaths } from "./base/paths.ts";
+import { write, writeLine } from "./base/terminal.ts";
+import { agentVersion, releaseOf } from "./base/version.ts";
+import { yesOption } from "./commands/confirm-outage.ts";
+import { addFirewallCommand } from "./commands/firewall-command.ts";
+import { type AskOptions, ask, exitCodes } from "./commands/local-client.ts";
+import { addMscsCommands } from "./commands/mscs-commands.ts";
+import { drainForShutdown } from "./commands/shutdown-drain.ts";
+import { withCloseHints } from "./commands/usage-hints.ts";
+import { addWlbsCommands, withWarnings } from "./commands/wlbs-commands.ts";
+import { runDaemon } from "./daemon/run-daemon.ts";
 import { check } from "./enrollment/check.ts";
 import { enroll } from "./enrollment/enroll.ts";
 import { checkEnrollment, isEnrolled } from "./enrollment/enrollment-status.ts";
-import { loadIdentity } from "./enrollment/identity.ts";
 import { prepare } from "./enrollment/prepare.ts";
 import { saveProxySettings } from "./enrollment/proxy-settings.ts";
 import { uninstall } from "./enrollment/uninstall.ts";
-import { addFirewallCommand } from "./firewall/firewall-advice.ts";
-import { announceUninstall } from "./identify-controller.ts";
-import { type AskOptions, ask, exitCodes } from "./local-client.ts";
-import { lowDiskReader, readDisks, readMounts } from "./machine/disks.ts";
+import { announceUninstall } from "./link/identify-controller.ts";
+import { lowDiskReader, readMounts } from "./machine/disks.ts";
 import { outdatedServerReader } from "./machine/outdated-servers.ts";
+import { runOutsideSandbox } from "./machine/outside-sandbox.ts";
 import { platformReader } from "./machine/platform.ts";
 import { stalledDiskReader } from "./machine/stalled-disks.ts";
+import { createSystemReader } from "./machine/system.ts";
 import { systemFactsReader } from "./machine/system-facts.ts";
-import { watchUsage } from "./machine/usage.ts";
-import { addMscsCommands } from "./mscs-commands.ts";
-import { installNeedrestartSettings } from "./patch/needrestart.ts";
-import { createPatchHandler } from "./patch/patch-handler.ts";
+import { runSystemctl } from "./machine/systemctl.ts";
+import { loaders } from "./modules/service-modules.ts";
 import { runUpdate } from "./patch/run-update.ts";
-import { nodePaths } from "./paths.ts";
-import { loaders } from "./service-modules.ts";
-import { createSystemReader } from "./system.ts";
-import { runAtLowPriority, runOutsideSandbox } from "./systemd/outside-sandbox.ts";
-import { drainForShutdown } from "./systemd/shutdown-drain.ts";
-import { runSystemctl } from "./systemd/systemctl.ts";
-import { write, writeLine } from "./terminal.ts";
 import { type AgentHealth, changeRelease } from "./update/change-release.ts";
 import { lastFailure } from "./update/failed-updates.ts";
-import { createUpdateHandler } from "./update/update-handler.ts";
-import { withCloseHints } from "./usage-hints.ts";
-import { agentVersion, releaseOf } from "./version.ts";
-import { addWlbsCommands, withWarnings } from "./wlbs-commands.ts";
 
 const paths = nodePaths(process.env.BULKHEAD_ROOT ?? "/");
 const environment = process.env;
-const ownProgram = fileURLToPath(import.meta.url);
-const release = releaseOf(ownProgram);
+const release = releaseOf(fileURLToPath(import.meta.url));
 const facts = systemFactsReader({
   root: paths.root,
   clock: systemClock,
@@ -126,7 +121,10 @@ program
     prepare(role, { ...options, paths, system }),
   );
 
-program.command("run").description("run the agent (started by systemd)").action(run);
+program
+  .command("run")
+  .description("run the agent (started by systemd)")
+  .action(() => runDaemon({ mainUrl: import.meta.url, paths, system, facts }));
 
 for (const verb of ["query", "start", "stop", "drainstop", "status"] as const) {
   const added = program
@@ -214,58 +212,6 @@ async function readHealth(): Promise<AgentHealth | null> {
     (answer) => ((answer as CommandResult).data ?? null) as AgentHealth | null,
     () => null,
   );
-}
-
-async function run(): Promise<void> {
-  // Otherwise ps, top and "systemctl status" show the name of a Node.js thread.
-  process.title = "bulkhead-agent";
-  const log = createLogger({ name: "bulkhead-agent", level: process.env.BULKHEAD_LOG ?? "info" });
-  const identity = loadIdentity(paths.identity);
-  if (!identity.ok) return fail(identity.problem);
-  const config = loadConfig(paths.config);
-  if (!config.ok) return fail(config.problem);
-  let ending: Promise<void> | null = null;
-  const end = (why: string): void => {
-    log.info({ why }, "stopping the agent; the data plane keeps running");
-    ending ??= agent.stop().finally(() => process.exit());
-  };
-  const agent = new Agent({
-    identity: identity.value,
-    controllers: config.value.controllers,
-    saveControllers: (controllers) => storeConfig(paths.config, { controllers }),
-    environment,
-    metrics: config.value.metrics,
-    mayInstall: config.value.installPackages,
-    paths,
-    system,
-    clock: systemClock,
-    log,
-    ...loaders(import.meta.url),
-    ...(paths.root === "/" &&
-      existsSync("/run/systemd/system") && {
-        systemctl: runSystemctl,
-        handlePatch: createPatchHandler({ paths, program: ownProgram, facts, run: runCommand }),
-      }),
-    readUsage: watchUsage({ root: paths.root, clock: systemClock, run: runAtLowPriority, readDisks }),
-    handleUpdate: createUpdateHandler({
-      identity: identity.value,
-      release,
-      program: ownProgram,
-      paths,
-      environment,
-      run: runCommand,
-    }),
-    onReleased: () => end("released from its service"),
-  });
-  process.on("SIGTERM", () => end("SIGTERM"));
-  process.on("SIGINT", () => end("SIGINT"));
-  try {
-    installNeedrestartSettings(paths.root);
-  } catch (error) {
-    log.warn({ problem: String(error) }, "cannot exempt the cluster's services from needrestart");
-  }
-  await agent.listen();
-  log.info({ node: identity.value.node, version: agentVersion }, "agent started");
 }
 
 function saveProxy(): void {

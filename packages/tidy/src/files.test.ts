@@ -59,7 +59,7 @@ it("both command lines print only through terminal.ts, which escapes control cha
   const wrong = files
     .filter(({ name }) => /^(apps\/cli|agents\/node)\/src\//.test(name) && !isTest(name))
     // prompt.ts echoes what readline draws.
-    .filter(({ name }) => !/src\/terminal\.ts$|cli\/src\/prompt\.ts$/.test(name))
+    .filter(({ name }) => !/\/terminal\.ts$|cli\/src\/prompt\.ts$/.test(name))
     .filter(({ text }) =>
       /process(\.std(out|err)\b(?!\.(on|isTTY)\b)|\[)|console\.(log|error|warn)/.test(text),
     )

@@ -2,11 +2,11 @@
 import { distributionOf, installCommand, nodePurposes } from "@bulkhead/core/fleet";
 import { requestLocalServer } from "@bulkhead/runtime";
 import * as z from "zod";
-import { firewallAdvice } from "../firewall/firewall-advice.ts";
+import type { NodePaths } from "../base/paths.ts";
+import { osReleaseOf } from "../base/system-files.ts";
 import { preparedServices } from "../machine/software.ts";
-import { osReleaseOf } from "../machine/system-files.ts";
-import type { NodePaths } from "../paths.ts";
 import { awaitJoined } from "./await-joined.ts";
+import { firewallAdvice } from "./firewall-advice.ts";
 
 /** The first connection takes a second, plus five for each dead address listed before the working one. */
 const linkMsMax = 15_000;

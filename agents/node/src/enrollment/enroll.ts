@@ -17,11 +17,11 @@ import {
   readPublicKey,
   unreadable,
 } from "@bulkhead/protocol";
-import { storeConfig } from "../config.ts";
-import type { NodePaths } from "../paths.ts";
+import { storeConfig } from "../base/config.ts";
+import { type Identity, newNodeKeys, storeIdentity } from "../base/identity.ts";
+import type { NodePaths } from "../base/paths.ts";
+import type { SystemReader } from "../machine/system.ts";
 import { removePolicy } from "../policy/policy-store.ts";
-import type { SystemReader } from "../system.ts";
-import { type Identity, newNodeKeys, storeIdentity } from "./identity.ts";
 
 const answerTimeoutMs = 15_000;
 

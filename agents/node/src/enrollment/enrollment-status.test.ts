@@ -1,7 +1,7 @@
 /** Tests the install command's enrollment check against fake controllers on loopback. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { loadConfig } from "../config.ts";
+import { loadConfig } from "../base/config.ts";
 import { AgentFixture } from "../testing/agent-fixture.ts";
 import { FakeController, until } from "../testing/fake-controller.ts";
 import { checkEnrollment } from "./enrollment-status.ts";

@@ -4,11 +4,11 @@
  */
 import type { Environment } from "@bulkhead/net";
 import { keyFingerprint, parseToken } from "@bulkhead/protocol";
-import { loadConfig, storeConfig } from "../config.ts";
-import { includes, unique } from "../controller-addresses.ts";
-import { identifyController } from "../identify-controller.ts";
-import type { NodePaths } from "../paths.ts";
-import { type Identity, loadIdentity } from "./identity.ts";
+import { loadConfig, storeConfig } from "../base/config.ts";
+import { type Identity, loadIdentity } from "../base/identity.ts";
+import type { NodePaths } from "../base/paths.ts";
+import { includes, unique } from "../link/controller-addresses.ts";
+import { identifyController } from "../link/identify-controller.ts";
 
 export interface EnrollmentStatus {
   isEnrolled: boolean;

@@ -5,13 +5,13 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { tierNames } from "@bulkhead/core/firewall";
 import { knownDistribution, type MachineRole, machineRoles } from "@bulkhead/core/fleet";
-import { roleOf } from "../firewall/firewall-advice.ts";
-import { readFirewall } from "../firewall/read-firewall.ts";
+import type { NodePaths } from "../base/paths.ts";
+import { osReleaseOf } from "../base/system-files.ts";
+import { write, writeLine } from "../base/terminal.ts";
+import { readFirewall } from "../machine/read-firewall.ts";
 import { postgresPrograms } from "../machine/software.ts";
-import { osReleaseOf } from "../machine/system-files.ts";
-import type { NodePaths } from "../paths.ts";
-import type { SystemReader } from "../system.ts";
-import { write, writeLine } from "../terminal.ts";
+import type { SystemReader } from "../machine/system.ts";
+import { roleOf } from "./firewall-advice.ts";
 import { preparationFor } from "./preparation.ts";
 
 export interface PrepareOptions {

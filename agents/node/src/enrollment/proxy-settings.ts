@@ -5,7 +5,7 @@
 import { chmodSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { type Environment, proxyVariables } from "@bulkhead/net";
-import { orNull } from "../machine/system-files.ts";
+import { orNull } from "../base/system-files.ts";
 
 /** Returns true if the file changed. */
 export function saveProxySettings(file: string, environment: Environment): boolean {

@@ -7,14 +7,14 @@ import { join } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
 import { type Parsed, parsed, unreadable } from "@bulkhead/protocol";
 import { silentLogger, systemClock } from "@bulkhead/runtime";
-import { textOf } from "../machine/system-files.ts";
+import { loadIdentity } from "../base/identity.ts";
+import type { NodePaths } from "../base/paths.ts";
+import { textOf } from "../base/system-files.ts";
+import { runSystemctl } from "../machine/systemctl.ts";
+import type { LoadModule, ModuleName } from "../modules/service-modules.ts";
 import { removeNeedrestartSettings } from "../patch/needrestart.ts";
-import type { NodePaths } from "../paths.ts";
 import { createPolicyStore, latchOf, loadNodeState } from "../policy/policy-store.ts";
-import type { LoadModule, ModuleName } from "../service-modules.ts";
 import { removeFrontUnits } from "../systemd/front-units.ts";
-import { runSystemctl } from "../systemd/systemctl.ts";
-import { loadIdentity } from "./identity.ts";
 
 const unit = "bulkhead-agent";
 

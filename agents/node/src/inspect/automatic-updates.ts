@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { join, matchesGlob } from "node:path";
 import type { AutomaticUpdates } from "@bulkhead/core/doctor";
 import type { RunCommand } from "@bulkhead/runtime";
-import { textOf } from "../machine/system-files.ts";
+import { textOf } from "../base/system-files.ts";
 import { outputOf } from "./output.ts";
 
 const isTrue = (value = ""): boolean => /^(1|yes|true|on|with|enable)$/i.test(value);

@@ -1,7 +1,7 @@
 /** Reads how full the kernel's connection tracking table is. */
 import { existsSync, readFileSync } from "node:fs";
 import type { ReportValue } from "@bulkhead/core/doctor";
-import { textOf } from "../machine/system-files.ts";
+import { textOf } from "../base/system-files.ts";
 
 export function conntrackTable(proc: string): ReportValue<"conntrack"> {
   const prefix = `${proc}/sys/net/netfilter/nf_conntrack`;

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import type { ReportValue } from "@bulkhead/core/doctor";
 import type { RunCommand } from "@bulkhead/runtime";
-import { textOf } from "../machine/system-files.ts";
+import { textOf } from "../base/system-files.ts";
 
 const denial =
   /audit\((\d+)\..*?(avc: +denied .* scontext=\w+:\w+:(\w+).* tcontext=\w+:\w+:(\w+).* permissive=0)/g;

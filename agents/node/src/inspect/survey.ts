@@ -4,10 +4,10 @@ import { get } from "node:http";
 import { canonicalAddress, inSubnet, isIpv4, isServerUnit } from "@bulkhead/core/fleet";
 import type { Survey } from "@bulkhead/core/proposal";
 import type { CommandResult } from "@bulkhead/protocol";
-import { whoAnswers } from "../keepalived/network.ts";
+import { whoAnswers } from "../machine/network.ts";
+import { runOutsideSandbox } from "../machine/outside-sandbox.ts";
 import { postgresClusters, preparedServices } from "../machine/software.ts";
-import { localAddresses } from "../system.ts";
-import { runOutsideSandbox } from "../systemd/outside-sandbox.ts";
+import { localAddresses } from "../machine/system.ts";
 import { listeningServers } from "./servers.ts";
 
 export async function surveyMachine(root: string, asked = ""): Promise<CommandResult> {

@@ -4,8 +4,8 @@ import { hostname } from "node:os";
 import { join, resolve } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
 import type { KeepalivedFacts } from "@bulkhead/core/wlbs";
+import { orNull, textOf } from "../base/system-files.ts";
 import { processes } from "../machine/processes.ts";
-import { orNull, textOf } from "../machine/system-files.ts";
 
 const defaultUnit = "keepalived.service";
 const defaultFile = "/etc/keepalived/keepalived.conf";

@@ -13,7 +13,7 @@ import {
   switchStep,
 } from "@bulkhead/protocol";
 import { createSerialQueue, type Logger, type StateFile } from "@bulkhead/runtime";
-import { arpObstacle, whoAnswers } from "./network.ts";
+import { arpObstacle, whoAnswers } from "../machine/network.ts";
 import { scriptWarnings } from "./scripts.ts";
 import { isReplaced, type SwitchRecord } from "./switch-record.ts";
 import { SwitchSteps, type SwitchSystem } from "./switch-steps.ts";

@@ -7,9 +7,9 @@ import { switchLeaseMs } from "@bulkhead/protocol";
 import { silentLogger } from "@bulkhead/runtime";
 import { ManualClock } from "@bulkhead/runtime/testing/manual-clock";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { ipvsAddresses } from "../machine/network.ts";
 import { detectKeepalived } from "./detect.ts";
 import { KeepalivedSwitch } from "./keepalived-switch.ts";
-import { ipvsAddresses } from "./network.ts";
 import { switchRecordFile } from "./switch-record.ts";
 
 const vip = "192.0.2.100";

@@ -1,7 +1,7 @@
 /** Reviews this host's probe and hook scripts before a switch, for lines that work only under keepalived. */
 import { readFileSync, statSync } from "node:fs";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
-import { orNull } from "../machine/system-files.ts";
+import { orNull } from "../base/system-files.ts";
 
 const scriptBytesMax = 256_000;
 const warningsMax = 16;

@@ -2,7 +2,7 @@
 import { keepalivedFacts } from "@bulkhead/protocol";
 import type { StateFile } from "@bulkhead/runtime";
 import * as z from "zod";
-import { schemaFile } from "../schema-file.ts";
+import { schemaFile } from "../base/schema-file.ts";
 
 const switchRecord = z.object({
   id: z.string(),

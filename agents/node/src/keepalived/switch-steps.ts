@@ -4,7 +4,7 @@ import { errorText, formatList } from "@bulkhead/core/fleet";
 import type { KeepalivedMachine, WlbsStatus } from "@bulkhead/core/wlbs";
 import type { CommandResult } from "@bulkhead/protocol";
 import type { Clock } from "@bulkhead/runtime";
-import type { Systemctl } from "../systemd/systemctl.ts";
+import type { Systemctl } from "../machine/systemctl.ts";
 import type { SwitchRecord } from "./switch-record.ts";
 
 export interface SwitchSystem {

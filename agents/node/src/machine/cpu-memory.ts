@@ -1,7 +1,7 @@
 /** Reads CPU time and memory. In a container, /proc describes the host, so the container's cgroup is read instead. */
 import { join } from "node:path";
 import type { UsageReport } from "@bulkhead/protocol";
-import { textOf } from "./system-files.ts";
+import { textOf } from "../base/system-files.ts";
 
 export interface CpuTime {
   /** Summed over all cores, since an arbitrary start. */

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { ampleBytes, type DiskUsage, type LowDisk, lowDisks, systemDirectories } from "@bulkhead/core/fleet";
 import { type Clock, diskUsageOf } from "@bulkhead/runtime";
-import { orNull } from "./system-files.ts";
+import { orNull } from "../base/system-files.ts";
 
 /** No network file systems, because a query can hang. */
 const diskTypes = /^(ext[234]|xfs|btrfs|zfs|f2fs|bcachefs|jfs)$/;

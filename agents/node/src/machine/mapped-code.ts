@@ -1,6 +1,6 @@
 /** Knows whether a scan of all memory maps could find anything that the last one didn't. It starts no program. */
 import { statSync } from "node:fs";
-import { filesIn, orNull, textOf } from "./system-files.ts";
+import { filesIn, orNull, textOf } from "../base/system-files.ts";
 
 /** File times come from a coarse clock. */
 const clockErrorMs = 1_000;

@@ -6,9 +6,9 @@ import { readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { StateFile } from "@bulkhead/runtime";
 import * as z from "zod";
-import { nodePaths } from "../paths.ts";
-import { schemaFile } from "../schema-file.ts";
-import { orNull, textOf } from "./system-files.ts";
+import { nodePaths } from "../base/paths.ts";
+import { schemaFile } from "../base/schema-file.ts";
+import { orNull, textOf } from "../base/system-files.ts";
 
 const outdatedRecord = z.object({
   processes: z.array(z.object({ pid: z.string(), startTime: z.string(), name: z.string() })),

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { knownDistribution } from "@bulkhead/core/fleet";
 import type { PendingReboot } from "@bulkhead/protocol";
 import type { RunCommand } from "@bulkhead/runtime";
+import { filesIn, osReleaseOf, textOf } from "../base/system-files.ts";
 import { outdatedProcesses } from "./outdated-processes.ts";
-import { filesIn, osReleaseOf, textOf } from "./system-files.ts";
 
 export interface RebootOptions {
   /** The file system root; `/` in production. */

@@ -4,7 +4,7 @@ import { basename, join } from "node:path";
 import { clusterRepositories, type Distribution, errorText, knownDistribution } from "@bulkhead/core/fleet";
 import type { PendingUpdates } from "@bulkhead/protocol";
 import type { Clock, RunCommand } from "@bulkhead/runtime";
-import { osReleaseOf } from "./system-files.ts";
+import { osReleaseOf } from "../base/system-files.ts";
 
 interface PackageManager {
   /** Below the agent's root. */

@@ -1,6 +1,6 @@
 /** Lists the processes of this machine, without kernel threads. */
 import { readdirSync, statSync } from "node:fs";
-import { orNull, textOf } from "./system-files.ts";
+import { orNull, textOf } from "../base/system-files.ts";
 
 interface ProcessView {
   pid: string;

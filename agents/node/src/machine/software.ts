@@ -3,7 +3,7 @@ import { accessSync, constants, globSync } from "node:fs";
 import { join } from "node:path";
 import type { Tier } from "@bulkhead/core/firewall";
 import { nodePurposes } from "@bulkhead/core/fleet";
-import { textOf } from "./system-files.ts";
+import { textOf } from "../base/system-files.ts";
 
 /** The programs by which each purpose's packages are detected. */
 const programs = {

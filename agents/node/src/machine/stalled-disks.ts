@@ -3,7 +3,7 @@ import { statSync } from "node:fs";
 import { rmdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { Clock } from "@bulkhead/runtime";
-import { orNull, textOf } from "./system-files.ts";
+import { orNull, textOf } from "../base/system-files.ts";
 
 /** Just below two periods of the inventory. */
 const stalledMs = 9_000;

@@ -2,8 +2,8 @@
 import { type NodePlatform, osReleaseField } from "@bulkhead/core/fleet";
 import type { SystemFacts } from "@bulkhead/protocol";
 import { type Clock, type RunCommand, thisBoot } from "@bulkhead/runtime";
+import { osReleaseOf } from "../base/system-files.ts";
 import { pendingReboot } from "./pending-reboot.ts";
-import { osReleaseOf } from "./system-files.ts";
 
 /** A smaller change of the computed boot time is jitter, and would make the agent resend its inventory. */
 const clockStepMs = 5_000;

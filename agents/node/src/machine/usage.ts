@@ -2,9 +2,9 @@
 import type { DiskUsage } from "@bulkhead/core/fleet";
 import type { UsageReport } from "@bulkhead/protocol";
 import type { Clock } from "@bulkhead/runtime";
+import { orNull } from "../base/system-files.ts";
 import { type CpuTime, readCpuTime, readMemory } from "./cpu-memory.ts";
 import { type UpdateCounterOptions, updateCounter } from "./pending-updates.ts";
-import { orNull } from "./system-files.ts";
 
 /** CPU usage is the average since a sample that is between these two ages, or a little older. */
 const sampleAgeMs = { min: 5_000, max: 30_000 };

@@ -5,7 +5,7 @@
 import { chmodSync, mkdirSync, renameSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { knownDistribution } from "@bulkhead/core/fleet";
-import { orNull, osReleaseOf, textOf } from "../machine/system-files.ts";
+import { orNull, osReleaseOf, textOf } from "../base/system-files.ts";
 
 const settingsPath = "etc/needrestart/conf.d/bulkhead.conf";
 

@@ -5,7 +5,7 @@ import { dirname, join } from "node:path";
 import { type PatchReport, patchOutputBytesMax } from "@bulkhead/protocol";
 import type { RunCommand } from "@bulkhead/runtime";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type NodePaths, nodePaths } from "../paths.ts";
+import { type NodePaths, nodePaths } from "../base/paths.ts";
 import { createPatchHandler, type PatchHandler } from "./patch-handler.ts";
 import { type RunOptions, runUpdate } from "./run-update.ts";
 

@@ -3,7 +3,7 @@ import { errorText } from "@bulkhead/core/fleet";
 import { updateUnit } from "@bulkhead/core/patching/request";
 import type { CommandResult, PatchReport, SystemFacts } from "@bulkhead/protocol";
 import { createSerialQueue, type RunCommand } from "@bulkhead/runtime";
-import type { NodePaths } from "../paths.ts";
+import type { NodePaths } from "../base/paths.ts";
 import { updateCommands } from "./update-commands.ts";
 import { removeOldUpdates, UpdateFiles, updateIdPattern } from "./update-records.ts";
 

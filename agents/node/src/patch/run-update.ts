@@ -3,8 +3,8 @@ import { spawn } from "node:child_process";
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorText } from "@bulkhead/core/fleet";
+import type { NodePaths } from "../base/paths.ts";
 import { recordOutdatedProcesses } from "../machine/outdated-processes.ts";
-import type { NodePaths } from "../paths.ts";
 import { type Exit, type UpdateCommand, updateCommands, updateEnvironment } from "./update-commands.ts";
 import { UpdateFiles, type UpdateResult, updateIdPattern } from "./update-records.ts";
 

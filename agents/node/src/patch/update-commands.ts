@@ -4,8 +4,8 @@ import { dirname, join } from "node:path";
 import { type Distribution, knownDistribution } from "@bulkhead/core/fleet";
 import { scriptDirectory, scriptNameHint, scriptNamePattern } from "@bulkhead/core/patching/request";
 import { type Parsed, parsed, unreadable } from "@bulkhead/protocol";
+import { osReleaseOf } from "../base/system-files.ts";
 import { shortList } from "../machine/pending-reboot.ts";
-import { osReleaseOf } from "../machine/system-files.ts";
 
 export interface Exit {
   /** The exit code, or a phrase that says what happened instead. */

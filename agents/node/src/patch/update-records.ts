@@ -13,8 +13,8 @@ import { join } from "node:path";
 import { patchOutputBytesMax } from "@bulkhead/protocol";
 import type { StateFile } from "@bulkhead/runtime";
 import * as z from "zod";
-import { filesIn } from "../machine/system-files.ts";
-import { schemaFile } from "../schema-file.ts";
+import { schemaFile } from "../base/schema-file.ts";
+import { filesIn } from "../base/system-files.ts";
 
 const recordsKept = 10;
 /** A log that grows beyond this is cut to its last half. */

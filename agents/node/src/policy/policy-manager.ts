@@ -37,9 +37,9 @@ import {
   type ServiceModule,
   type StateFile,
 } from "@bulkhead/runtime";
-import type { Identity } from "../enrollment/identity.ts";
-import type { LoadModule, ModuleName, ReadPolicy } from "../service-modules.ts";
-import type { SystemReader } from "../system.ts";
+import type { Identity } from "../base/identity.ts";
+import type { SystemReader } from "../machine/system.ts";
+import type { LoadModule, ModuleName, ReadPolicy } from "../modules/service-modules.ts";
 import {
   latchOf,
   loadNodeState,

@@ -8,7 +8,7 @@ import type { OfferedPolicy, Wall } from "@bulkhead/core/fleet";
 import { type BundleEnvelope, type VerifiedBundle, verifyOfferedBundle } from "@bulkhead/protocol";
 import type { StateFile } from "@bulkhead/runtime";
 import * as z from "zod";
-import { schemaFile } from "../schema-file.ts";
+import { schemaFile } from "../base/schema-file.ts";
 
 const envelope = z.object({ payload: z.string(), signature: z.string(), keyId: z.string() });
 const policyRecord = z.object({

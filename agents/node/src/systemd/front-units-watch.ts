@@ -1,9 +1,9 @@
 /** Installs the front host's systemd units when the node becomes one, and removes them when it is released. */
 import { errorText } from "@bulkhead/core/fleet";
 import { type Clock, type Health, type Logger, startTaskLoop, type TaskLoop } from "@bulkhead/runtime";
-import type { NodePaths } from "../paths.ts";
+import type { NodePaths } from "../base/paths.ts";
+import type { Systemctl } from "../machine/systemctl.ts";
 import { installFrontUnits, removeFrontUnits } from "./front-units.ts";
-import type { Systemctl } from "./systemctl.ts";
 
 const retryMs = 30_000;
 const warning = "front-units";

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { nodePaths } from "../paths.ts";
+import { nodePaths } from "../base/paths.ts";
 import { installFrontUnits, removeFrontUnits } from "./front-units.ts";
 
 function machine() {

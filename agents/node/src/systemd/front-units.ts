@@ -15,9 +15,11 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import type { NodePaths } from "../paths.ts";
-import { longestLimitS } from "./shutdown-drain.ts";
-import type { Systemctl } from "./systemctl.ts";
+import type { NodePaths } from "../base/paths.ts";
+import type { Systemctl } from "../machine/systemctl.ts";
+
+/** systemd forces a reboot after 30 minutes, and the services still need time to stop. */
+export const longestLimitS = 20 * 60;
 
 type Paths = Pick<NodePaths, "units" | "home" | "environment">;
 

@@ -3,7 +3,7 @@ import { serverUnits } from "@bulkhead/core/fields";
 import { errorText, isServerUnit } from "@bulkhead/core/fleet";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { CommandResult } from "@bulkhead/protocol";
-import type { Systemctl } from "./systemctl.ts";
+import type { Systemctl } from "../machine/systemctl.ts";
 
 export async function restartUnit(
   unit: string,

@@ -9,12 +9,12 @@ import type { NodePolicy } from "@bulkhead/core/plan";
 import type { InventoryReport } from "@bulkhead/protocol";
 import { sampleMscsPolicy, samplePolicies } from "@bulkhead/protocol/testing/samples";
 import { silentLogger, systemClock } from "@bulkhead/runtime";
-import { Agent } from "../agent.ts";
-import { storeConfig } from "../config.ts";
+import { storeConfig } from "../base/config.ts";
+import { loadIdentity } from "../base/identity.ts";
+import { type NodePaths, nodePaths } from "../base/paths.ts";
+import { Agent } from "../daemon/agent.ts";
 import { enroll } from "../enrollment/enroll.ts";
-import { loadIdentity } from "../enrollment/identity.ts";
-import { type NodePaths, nodePaths } from "../paths.ts";
-import { loaders } from "../service-modules.ts";
+import { loaders } from "../modules/service-modules.ts";
 import { FakeController, ModuleRecorder, until } from "./fake-controller.ts";
 
 export const machineId = "0123456789abcdef0123456789abcdef";

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { nodePaths } from "../paths.ts";
+import { nodePaths } from "../base/paths.ts";
 import { type AgentHealth, changeRelease } from "./change-release.ts";
 import { lastFailure } from "./failed-updates.ts";
 

@@ -21,8 +21,8 @@ import { setTimeout as pause } from "node:timers/promises";
 import { promisify } from "node:util";
 import { errorText } from "@bulkhead/core/fleet";
 import { type AgentRelease, releaseName } from "@bulkhead/protocol";
-import type { AgentFacts } from "../agent.ts";
-import type { NodePaths } from "../paths.ts";
+import type { AgentFacts } from "../base/local-protocol.ts";
+import type { NodePaths } from "../base/paths.ts";
 import { installBootRollback } from "./boot-rollback.ts";
 import { failedUpdates } from "./failed-updates.ts";
 

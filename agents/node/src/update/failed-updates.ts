@@ -2,7 +2,7 @@
 import type { FailedUpdate } from "@bulkhead/protocol";
 import type { StateFile } from "@bulkhead/runtime";
 import * as z from "zod";
-import { schemaFile } from "../schema-file.ts";
+import { schemaFile } from "../base/schema-file.ts";
 
 const failedUpdate = z.object({ release: z.string(), problem: z.string() });
 

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { generateKey, signUpdateCommand } from "@bulkhead/protocol";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { nodePaths } from "../paths.ts";
+import { nodePaths } from "../base/paths.ts";
 import { FakeController } from "../testing/fake-controller.ts";
 import { createUpdateHandler } from "./update-handler.ts";
 

@@ -8,8 +8,8 @@ import { errorText } from "@bulkhead/core/fleet";
 import { describeConnectionError, type Environment, getBytes } from "@bulkhead/net";
 import { type CommandResult, parseEnvelope, releaseName, verifyUpdateCommand } from "@bulkhead/protocol";
 import type { RunCommand } from "@bulkhead/runtime";
-import type { Identity } from "../enrollment/identity.ts";
-import type { NodePaths } from "../paths.ts";
+import type { Identity } from "../base/identity.ts";
+import type { NodePaths } from "../base/paths.ts";
 import { failedUpdates } from "./failed-updates.ts";
 
 const download = { timeoutMs: 120_000, answerBytesMax: 64 * 1024 * 1024 };

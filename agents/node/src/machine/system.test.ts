@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { RunCommand } from "@bulkhead/runtime";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import { ServiceDetector } from "./policy/service-detector.ts";
+import { ServiceDetector } from "./service-detector.ts";
 import { createSystemReader, localAddresses, networkInterfaceNames } from "./system.ts";
 
 let folder: string;

@@ -3,12 +3,11 @@
 import { durationHint, errorText, readSeconds } from "@bulkhead/core/fleet";
 import type { CommandResult } from "@bulkhead/protocol";
 import { requestLocalServer } from "@bulkhead/runtime";
-import { watchDrain } from "../await-drained.ts";
-import { writeLine } from "../terminal.ts";
+import { writeLine } from "../base/terminal.ts";
+import { longestLimitS } from "../systemd/front-units.ts";
+import { watchDrain } from "./await-drained.ts";
 
 const defaultLimitS = 60;
-/** systemd forces a reboot after 30 minutes, and the services still need time to stop. */
-export const longestLimitS = 20 * 60;
 const answerMs = 30_000;
 
 /** `setting` is the value of BULKHEAD_SHUTDOWN_DRAIN. Never rejects, so that the shutdown always continues. */

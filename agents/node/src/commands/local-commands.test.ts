@@ -2,9 +2,9 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, expect, it } from "vitest";
+import { AgentFixture, mscsForUs, wlbsPolicy } from "../testing/agent-fixture.ts";
+import { runProgram } from "../testing/run-program.ts";
 import { exitCodeOf } from "./local-client.ts";
-import { AgentFixture, mscsForUs, wlbsPolicy } from "./testing/agent-fixture.ts";
-import { runProgram } from "./testing/run-program.ts";
 
 let fixture: AgentFixture;
 beforeEach(async () => {
@@ -13,7 +13,7 @@ beforeEach(async () => {
 });
 afterEach(() => fixture.close());
 
-const main = fileURLToPath(new URL("main.ts", import.meta.url));
+const main = fileURLToPath(new URL("../main.ts", import.meta.url));
 const agent = (...args: string[]) =>
   runProgram("env", [`BULKHEAD_ROOT=${fixture.root}`, process.execPath, main, ...args]);
 

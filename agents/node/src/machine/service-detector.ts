@@ -5,8 +5,8 @@
 import { lstatSync } from "node:fs";
 import type { Service } from "@bulkhead/core/fleet";
 import type { RunCommand } from "@bulkhead/runtime";
-import { processes } from "../machine/processes.ts";
-import { orNull } from "../machine/system-files.ts";
+import { orNull } from "../base/system-files.ts";
+import { processes } from "./processes.ts";
 
 const mscsUnits = ["corosync", "pacemaker"];
 const mscsProcesses = new Set(["corosync", "pacemakerd"]);

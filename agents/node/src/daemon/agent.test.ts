@@ -3,9 +3,9 @@ import { secretReference } from "@bulkhead/core/secrets";
 import { generateKey } from "@bulkhead/protocol";
 import { requestLocalServer } from "@bulkhead/runtime";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { isEnrolled } from "./enrollment/enrollment-status.ts";
-import { AgentFixture, machineId, mscsForUs, none, wlbsPolicy } from "./testing/agent-fixture.ts";
-import { until } from "./testing/fake-controller.ts";
+import { isEnrolled } from "../enrollment/enrollment-status.ts";
+import { AgentFixture, machineId, mscsForUs, none, wlbsPolicy } from "../testing/agent-fixture.ts";
+import { until } from "../testing/fake-controller.ts";
 
 let fixture: AgentFixture;
 beforeEach(async () => {

@@ -2,8 +2,8 @@
 import { createInterface } from "node:readline";
 import type { CommandResult } from "@bulkhead/protocol";
 import { requestLocalServer } from "@bulkhead/runtime";
-import type { LocalRequest } from "./local-requests.ts";
-import { write, writeLine } from "./terminal.ts";
+import type { LocalRequest } from "../base/local-protocol.ts";
+import { write, writeLine } from "../base/terminal.ts";
 
 export const yesOption = ["--yes", "confirm that a service may be left without a node"] as const;
 

@@ -5,9 +5,9 @@ import { supportedFeatures } from "@bulkhead/core/fields";
 import { canonicalAddress, type LowDisk } from "@bulkhead/core/fleet";
 import type { FailedUpdate, InventoryReport, SystemFacts } from "@bulkhead/protocol";
 import type { RunCommand } from "@bulkhead/runtime";
-import { type OutdatedServers } from "./machine/outdated-servers.ts";
-import { textOf } from "./machine/system-files.ts";
-import { type DetectOptions, ServiceDetector } from "./policy/service-detector.ts";
+import { textOf } from "../base/system-files.ts";
+import { type OutdatedServers } from "./outdated-servers.ts";
+import { type DetectOptions, ServiceDetector } from "./service-detector.ts";
 
 export interface SystemReader {
   /** Throws a user-facing error if the machine has no ID. */

@@ -5,11 +5,11 @@
 import { type WlbsVerb, wlbsCommand, wlbsVerbs } from "@bulkhead/core/fields";
 import { parseEndpoint } from "@bulkhead/core/fleet";
 import { type Command, Option } from "commander";
+import type { LocalRequest } from "../base/local-protocol.ts";
 import { awaitDrained, readLimit } from "./await-drained.ts";
 import { yesOption } from "./confirm-outage.ts";
 import { type AskOptions, ask, exitCodes } from "./local-client.ts";
-import { resolveLocal } from "./local-names.ts";
-import type { LocalRequest } from "./local-requests.ts";
+import { resolveLocal } from "./resolve-name.ts";
 
 interface DrainOptions extends AskOptions {
   deadline?: string;

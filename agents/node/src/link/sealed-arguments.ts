@@ -1,6 +1,6 @@
 /** Opens the arguments of a command that the controller has encrypted for this node. */
 import { openSecrets } from "@bulkhead/protocol";
-import type { Identity } from "./enrollment/identity.ts";
+import type { Identity } from "../base/identity.ts";
 
 export function withUnsealed(
   { sealed, ...args }: Record<string, string>,

@@ -4,10 +4,10 @@
  */
 import { type MscsObjectKind, type MscsVerb, mscsVerbs, pairCommandSpec } from "@bulkhead/core/fields";
 import type { Command } from "commander";
+import type { LocalRequest } from "../base/local-protocol.ts";
 import { yesOption } from "./confirm-outage.ts";
 import { type AskOptions, ask } from "./local-client.ts";
-import { resolveLocal } from "./local-names.ts";
-import type { LocalRequest } from "./local-requests.ts";
+import { resolveLocal } from "./resolve-name.ts";
 
 /** The agent enforces its own deadline on each command, and databases may need long ones. */
 const longestMs = 6 * 3600 * 1000;

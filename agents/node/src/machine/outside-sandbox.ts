@@ -1,6 +1,6 @@
 /** Runs a command in a transient unit outside the agent's sandbox, where /run is writable and other users' processes are visible. */
 import { type RunCommand, runInTransientUnit, serviceDirectory } from "@bulkhead/runtime";
-import { runWithLongTimeout } from "../firewall/read-firewall.ts";
+import { runWithLongTimeout } from "./read-firewall.ts";
 
 export const runOutsideSandbox: RunCommand = async (file, args) => {
   const directory = serviceDirectory();

@@ -3,9 +3,9 @@
 import { errorText } from "@bulkhead/core/fleet";
 import type { CommandCode, CommandResult } from "@bulkhead/protocol";
 import { requestLocalServer } from "@bulkhead/runtime";
+import type { LocalRequest } from "../base/local-protocol.ts";
+import { writeLine } from "../base/terminal.ts";
 import { confirmOutage } from "./confirm-outage.ts";
-import type { LocalRequest } from "./local-requests.ts";
-import { writeLine } from "./terminal.ts";
 
 /** Applying a bundle for a pair may start Pacemaker, which takes a while. */
 const answerTimeoutMs = 120_000;

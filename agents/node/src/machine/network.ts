@@ -3,7 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { canonicalAddress } from "@bulkhead/core/fleet";
 import type { KeepalivedInspection } from "@bulkhead/protocol";
 import { runCommand } from "@bulkhead/runtime";
-import { textOf } from "../machine/system-files.ts";
+import { textOf } from "../base/system-files.ts";
 
 /** Machines on the same segment answer within milliseconds. */
 const answerMs = 300;

@@ -2,8 +2,8 @@ import { mkdirSync, rmdirSync } from "node:fs";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import { sampleWlbsPolicy } from "@bulkhead/protocol/testing/samples";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { AgentFixture, mscsForUs, none, wall, wlbsPolicy } from "./testing/agent-fixture.ts";
-import { until } from "./testing/fake-controller.ts";
+import { AgentFixture, mscsForUs, none, wall, wlbsPolicy } from "../testing/agent-fixture.ts";
+import { until } from "../testing/fake-controller.ts";
 
 let fixture: AgentFixture;
 beforeEach(async () => {

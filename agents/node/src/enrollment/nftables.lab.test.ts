@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { readNftables } from "@bulkhead/core/firewall";
 import { distributionOf } from "@bulkhead/core/fleet";
 import { expect, it, onTestFinished } from "vitest";
-import { type PreparationStep, preparationFor } from "../enrollment/preparation.ts";
+import { type PreparationStep, preparationFor } from "./preparation.ts";
 
 const namespace = process.getuid?.() === 0 ? "-n" : "-Urn";
 const env = { PATH: `${process.env["PATH"]}:/usr/sbin:/sbin` };

@@ -31,37 +31,38 @@ import {
   type TaskLoop,
   type Warning,
 } from "@bulkhead/runtime";
-import type { ClusterInspector } from "./cluster-inspector.ts";
-import { applyAnnouncement } from "./controller-addresses.ts";
-import type { Identity } from "./enrollment/identity.ts";
-import { watchFirewall } from "./firewall/firewall-watch.ts";
-import { type ForeignCluster, watchForeignCluster } from "./foreign-cluster.ts";
-import { identifyController } from "./identify-controller.ts";
-import { inspectMachine } from "./inspect/inspect-machine.ts";
-import { surveyMachine } from "./inspect/survey.ts";
-import { detectKeepalived } from "./keepalived/detect.ts";
-import { KeepalivedSwitch } from "./keepalived/keepalived-switch.ts";
-import { ipvsAddresses } from "./keepalived/network.ts";
-import { switchRecordFile } from "./keepalived/switch-record.ts";
-import { LinkSession } from "./link-session.ts";
+import type { Identity } from "../base/identity.ts";
+import type { AgentFacts } from "../base/local-protocol.ts";
+import type { NodePaths } from "../base/paths.ts";
+import { orNull } from "../base/system-files.ts";
+import { inspectMachine } from "../inspect/inspect-machine.ts";
+import { surveyMachine } from "../inspect/survey.ts";
+import { detectKeepalived } from "../keepalived/detect.ts";
+import { KeepalivedSwitch } from "../keepalived/keepalived-switch.ts";
+import { switchRecordFile } from "../keepalived/switch-record.ts";
+import { applyAnnouncement } from "../link/controller-addresses.ts";
+import { identifyController } from "../link/identify-controller.ts";
+import { LinkSession } from "../link/link-session.ts";
+import { withUnsealed } from "../link/sealed-arguments.ts";
+import { readLogs } from "../logs/read-logs.ts";
+import { ipvsAddresses } from "../machine/network.ts";
+import { localAddresses, type SystemReader } from "../machine/system.ts";
+import type { Systemctl } from "../machine/systemctl.ts";
+import type { ClusterInspector } from "../modules/cluster-inspector.ts";
+import { type ForeignCluster, watchForeignCluster } from "../modules/foreign-cluster.ts";
+import type { LoadModule, ModuleName, ReadPolicy } from "../modules/service-modules.ts";
+import { runOutsideChecks } from "../outside-checks.ts";
+import type { PatchHandler } from "../patch/patch-handler.ts";
+import { type BundleOutcome, PolicyManager } from "../policy/policy-manager.ts";
+import { createPolicyStore } from "../policy/policy-store.ts";
+import { handlePools } from "../pools/pool-handler.ts";
+import { watchFrontUnits } from "../systemd/front-units-watch.ts";
+import { restartUnit } from "../systemd/restart-unit.ts";
+import type { UpdateHandler } from "../update/update-handler.ts";
+import { watchFirewall } from "./firewall-watch.ts";
 import { policyObjects } from "./local-names.ts";
 import { answerLocal } from "./local-requests.ts";
-import { readLogs } from "./logs/read-logs.ts";
-import { orNull } from "./machine/system-files.ts";
-import { runOutsideChecks } from "./outside-checks.ts";
-import type { PatchHandler } from "./patch/patch-handler.ts";
-import type { NodePaths } from "./paths.ts";
-import { type BundleOutcome, PolicyManager } from "./policy/policy-manager.ts";
-import { createPolicyStore } from "./policy/policy-store.ts";
-import { handlePools } from "./pools/pool-handler.ts";
 import { Reporter } from "./reporter.ts";
-import { withUnsealed } from "./sealed-arguments.ts";
-import type { LoadModule, ModuleName, ReadPolicy } from "./service-modules.ts";
-import { localAddresses, type SystemReader } from "./system.ts";
-import { watchFrontUnits } from "./systemd/front-units-watch.ts";
-import { restartUnit } from "./systemd/restart-unit.ts";
-import type { Systemctl } from "./systemd/systemctl.ts";
-import type { UpdateHandler } from "./update/update-handler.ts";
 
 interface AgentPeriods {
   /** Interval between attempts to apply the last good policy. */
@@ -120,23 +121,6 @@ export interface AgentOptions {
   periods?: AgentPeriods;
   /** Called when the node is released from its service. The process must restart to unload the service module. */
   onReleased(): void;
-}
-
-/** One line per fact for `bulkhead-agent status`. */
-export interface AgentFacts {
-  node: string;
-  controllers: string[];
-  linked: boolean;
-  linkProblem: string | null;
-  service: string;
-  cluster: string | null;
-  /** False on a front host whose cluster uses no multicast. */
-  needsIgmp: boolean;
-  replicationPorts: number[];
-  appliedGeneration: number;
-  /** The service's current problem, phrased to follow the node's name; null if there is none. */
-  problem: string | null;
-  warnings: { name: string; text: string; since: number }[];
 }
 
 export class Agent {

@@ -1,7 +1,7 @@
 /** Greets the controller at an address on a short-lived connection, without disturbing the node's link. */
 import { closeCodes, createLinkClient, type Environment, type LinkClientOptions } from "@bulkhead/net";
 import { parseToAgent, type ToController, verifyWelcome } from "@bulkhead/protocol";
-import type { Identity } from "./enrollment/identity.ts";
+import type { Identity } from "../base/identity.ts";
 import { linkUrl, newHello } from "./link-session.ts";
 
 const answerTimeoutMs = 10_000;

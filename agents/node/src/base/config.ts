@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { type Parsed, parsed, unreadable } from "@bulkhead/protocol";
 import * as z from "zod";
-import { orNull } from "./machine/system-files.ts";
+import { orNull } from "./system-files.ts";
 
 /** Loopback only by default, because the metrics reveal who uses the cluster. */
 const defaultMetrics = { address: "127.0.0.1", port: 9504 };

@@ -6,8 +6,8 @@ import type { CommandResult } from "@bulkhead/protocol";
 import { requestLocalServer } from "@bulkhead/runtime";
 import { InvalidArgumentError } from "commander";
 import * as z from "zod";
+import { writeLine } from "../base/terminal.ts";
 import { exitCodes } from "./local-client.ts";
-import { writeLine } from "./terminal.ts";
 
 const everyMs = 500;
 const answerMs = 10_000;

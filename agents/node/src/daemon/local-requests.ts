@@ -5,20 +5,8 @@
 import { escapeControls, refusalLine } from "@bulkhead/core/fleet";
 import { type CommandResult, type CommandVerb, parseEnvelope } from "@bulkhead/protocol";
 import * as z from "zod";
+import { localRequest } from "../base/local-protocol.ts";
 import type { Agent } from "./agent.ts";
-
-const localRequest = z.discriminatedUnion("verb", [
-  z.object({ verb: z.enum(["status", "query", "names", "start", "stop", "drainstop"]) }),
-  z.object({ verb: z.literal("apply"), bundle: z.string() }),
-  z.object({
-    verb: z.literal("command"),
-    /** The same verb as on the link, for example `wlbs.enable`. The service module validates it. */
-    command: z.string().max(64),
-    args: z.record(z.string(), z.string()),
-  }),
-]);
-
-export type LocalRequest = z.infer<typeof localRequest>;
 
 export async function answerLocal(agent: Agent, request: unknown): Promise<CommandResult> {
   const outcome = localRequest.safeParse(request);

@@ -2,11 +2,8 @@
 
 import { adviceLines, type Tier, withoutIgmp } from "@bulkhead/core/firewall";
 import { requestLocalServer } from "@bulkhead/runtime";
-import type { Command } from "commander";
 import * as z from "zod";
-import { exitCodes } from "../local-client.ts";
-import { writeLine } from "../terminal.ts";
-import { readFirewall } from "./read-firewall.ts";
+import { readFirewall } from "../machine/read-firewall.ts";
 
 const tiers: readonly Tier[] = ["wlbs", "mscs", "witness"];
 
@@ -22,22 +19,6 @@ export async function firewallAdvice(socketPath: string): Promise<string[]> {
     service === "none" ? tiers : [service],
     replicationPorts,
   );
-}
-
-/** `bulkhead-agent firewall`: exits with code 1 if a required port is blocked. */
-export function addFirewallCommand(program: Command, socketPath: string): void {
-  program
-    .command("firewall")
-    .description("list required ports that the local firewall blocks, and the commands to open them")
-    .action(async () => {
-      const lines = await firewallAdvice(socketPath);
-      if (lines.length > 0) process.exitCode = exitCodes.failed;
-      const text =
-        lines.length > 0
-          ? lines.join("\n")
-          : "The firewall on this machine blocks no ports that Bulkhead needs.";
-      writeLine(text);
-    });
 }
 
 const role = z.object({

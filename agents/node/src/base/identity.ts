@@ -15,7 +15,7 @@ import {
 } from "@bulkhead/protocol";
 import type { StateFile } from "@bulkhead/runtime";
 import * as z from "zod";
-import { schemaFile } from "../schema-file.ts";
+import { schemaFile } from "./schema-file.ts";
 
 export interface Identity {
   node: string;

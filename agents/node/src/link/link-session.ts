@@ -24,7 +24,7 @@ import {
   verifyWelcome,
 } from "@bulkhead/protocol";
 import type { Clock, Logger } from "@bulkhead/runtime";
-import type { Identity } from "./enrollment/identity.ts";
+import type { Identity } from "../base/identity.ts";
 
 const handshakeTimeoutMs = 10_000;
 const closePolicy = 1008;

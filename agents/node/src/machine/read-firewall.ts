@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { type Firewall, readFirewalld, readNftables, readUfw, servicesIn } from "@bulkhead/core/firewall";
 import type { CommandOutput, RunCommand } from "@bulkhead/runtime";
-import { orNull } from "../machine/system-files.ts";
+import { orNull } from "../base/system-files.ts";
 
 /** Rule files of nftables.service. Red Hat's path comes first, because Red Hat also ships the other file. */
 const configurations = ["/etc/sysconfig/nftables.conf", "/etc/nftables.conf"];

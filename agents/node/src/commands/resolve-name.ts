@@ -1,30 +1,8 @@
-/** Lets the local commands take every name that `bulkhead` prints for this node's cluster or pair. */
-import type { MscsPolicy } from "@bulkhead/core/mscs";
-import {
-  type FleetObject,
-  fleetObjects,
-  type ObjectKind,
-  resolveName,
-  whyUnusable,
-} from "@bulkhead/core/names";
-import type { WlbsPolicy } from "@bulkhead/core/wlbs";
+/** Resolves a name in a local command, among those of this node's cluster or pair. */
+import { type FleetObject, type ObjectKind, resolveName, whyUnusable } from "@bulkhead/core/names";
 import type { CommandResult } from "@bulkhead/protocol";
 import { requestLocalServer } from "@bulkhead/runtime";
 import { InvalidArgumentError } from "commander";
-
-export function policyObjects(front: WlbsPolicy | null, pair: MscsPolicy | null): FleetObject[] {
-  const members =
-    pair?.nodes.map(({ node, address }) => ({
-      name: node,
-      cluster: pair.cluster,
-      addresses: [{ address }],
-    })) ?? [];
-  return fleetObjects({
-    nodes: members,
-    wlbs: front ? [{ ...front, name: front.cluster }] : [],
-    mscs: pair ? [{ name: pair.cluster, nodes: members, groups: pair.groups }] : [],
-  });
-}
 
 /** Undefined if nothing has the name, or if the agent does not respond. The command itself then reports that. */
 export async function resolveLocal(
