@@ -1,8 +1,10 @@
 /** Watches the space on the node's local file systems. It spawns nothing. */
+
 import { readFileSync } from "node:fs";
 import { ampleBytes, type DiskUsage, type LowDisk, lowDisks, systemDirectories } from "@bulkhead/core/fleet";
 import { type Clock, diskUsageOf } from "@bulkhead/runtime";
 import { orNull } from "../base/system-files.ts";
+import { parseMounts } from "./block-devices.ts";
 
 /** No network file systems, because a query can hang. */
 const diskTypes = /^(ext[234]|xfs|btrfs|zfs|f2fs|bcachefs|jfs)$/;
@@ -12,19 +14,7 @@ const checkEveryMs = 9_000;
 
 /** One mount point for each file system that matters. All local disks do, because WAL and tablespaces can be anywhere. */
 export function watchedMounts(mountinfo: string, ignored: readonly string[]): string[] {
-  const all = mountinfo
-    .split("\n")
-    .filter(Boolean)
-    .map((line) => {
-      const [mount = "", superblock = ""] = line.split(" - ");
-      const [, , device, , escaped = ""] = mount.split(" ");
-      const [type = "", , options = ""] = superblock.split(" ");
-      const path = escaped.replaceAll(/\\([0-7]{3})/g, (_, code: string) =>
-        String.fromCharCode(Number.parseInt(code, 8)),
-      );
-      // The agent's sandbox makes most mounts read-only, but not their superblocks.
-      return { device, path, type, isWritable: options.startsWith("rw") };
-    });
+  const all = parseMounts(mountinfo);
   // A later mount hides an earlier one at the same path.
   const mounts = [...new Map(all.map((mount) => [mount.path, mount])).values()].sort(
     (a, b) => a.path.length - b.path.length,

@@ -1,22 +1,23 @@
 /** Watches for local file systems whose writes wait, while their device completes none. It spawns nothing and writes nothing. */
-import { statSync } from "node:fs";
+
 import { rmdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { Clock } from "@bulkhead/runtime";
 import { orNull, textOf } from "../base/system-files.ts";
+import { statFilesOf } from "./block-devices.ts";
 
 /** Just below two periods of the inventory. */
 const stalledMs = 9_000;
 
-/** Empty for a file system without a single device, such as ZFS. */
-function deviceStats(path: string): string[] {
-  const number = orNull(() => statSync(path).dev) ?? 0;
-  const device = `${(number >>> 8) & 0xfff}:${(number & 0xff) | ((number >>> 12) & 0xfff00)}`;
-  return textOf(`/sys/dev/block/${device}/stat`).trim().split(/\s+/);
-}
+/** The counters of each device below a mount point, in the kernel's format. */
+const deviceStats = (path: string): string[] => statFilesOf(path).map(textOf);
 
-export function stalledDiskReader(clock: Pick<Clock, "monotonicMs">, mounts: () => string[]): () => string[] {
-  let waiting = new Map<string, { completed: string; since: number }>();
+export function stalledDiskReader(
+  clock: Pick<Clock, "monotonicMs">,
+  mounts: () => string[],
+  statsOf = deviceStats,
+): () => string[] {
+  let waiting = new Map<string, { path: string; completed: string; since: number }>();
   let tested: { path: string; since: number } | null = null;
 
   /**
@@ -33,18 +34,27 @@ export function stalledDiskReader(clock: Pick<Clock, "monotonicMs">, mounts: () 
 
   return () => {
     const [now, paths] = [clock.monotonicMs(), orNull(mounts) ?? []];
-    waiting = new Map(
-      paths.flatMap((path) => {
-        const { 0: reads, 4: writes, 8: inFlight = "0" } = deviceStats(path);
-        const since = tested?.path === path ? tested.since : inFlight === "0" ? null : now;
-        const completed = tested?.path === path ? `${writes}` : `${reads} ${writes}`;
-        const before = waiting.get(path);
-        return since === null
-          ? []
-          : [[path, before?.completed === completed ? before : { completed, since: before ? now : since }]];
-      }),
-    );
+    const before = waiting;
+    waiting = new Map();
+    for (const path of paths) {
+      const frozenSince = tested?.path === path ? tested.since : null;
+      const [first = "", ...others] = statsOf(path);
+      for (const [index, stats] of [first, ...others].entries()) {
+        const { 0: reads, 4: writes, 8: inFlight = "0", 11: discards } = stats.trim().split(/\s+/);
+        if (frozenSince === null && inFlight === "0") continue;
+        const completed = frozenSince === null ? `${reads} ${writes} ${discards}` : `${writes}`;
+        const key = `${index} ${path}`;
+        const last = before.get(key);
+        waiting.set(
+          key,
+          last?.completed === completed
+            ? last
+            : { path, completed, since: last ? now : (frozenSince ?? now) },
+        );
+      }
+    }
     if (tested === null) void test(paths);
-    return [...waiting].flatMap(([path, { since }]) => (now - since >= stalledMs ? path : []));
+    const stalled = [...waiting.values()].filter(({ since }) => now - since >= stalledMs);
+    return [...new Set(stalled.map(({ path }) => path))];
   };
 }
