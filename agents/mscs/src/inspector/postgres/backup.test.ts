@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { fromCommand } from "./backup.ts";
+import { fromCommand, fromPgBackRest } from "./backup.ts";
 
 it.each([
   ["1700000000\n", 0, "ok"],
@@ -13,4 +13,17 @@ it.each([
 ])("reads the output %j with exit code %d as %s", async (stdout, code, result) => {
   const report = await fromCommand(async () => ({ code, stdout, stderr: "" }), ["/bin/last"]);
   expect(report).toMatchObject({ result, at: result === "ok" ? 1.7e12 : null });
+});
+
+it("asks a pgBackRest that refuses root again, with its permission", async () => {
+  const run = async (words: string[]) =>
+    words.includes("PGBACKREST_ALLOW_ROOT=y")
+      ? {
+          code: 0,
+          stdout: '[{"backup":[],"db":[],"status":{"code":2,"message":"no valid backups"}}]',
+          stderr: "",
+        }
+      : { code: 31, stdout: "", stderr: "must not be run as the root user" };
+  const server = { systemId: "1", archiveCommand: "pgbackrest --stanza=main archive-push %p" };
+  expect(await fromPgBackRest(run as never, server as never, null)).toMatchObject({ result: "none" });
 });

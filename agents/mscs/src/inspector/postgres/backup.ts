@@ -13,6 +13,7 @@ import { type Execute, execute } from "@bulkhead/pacemaker";
 import type { CommandResult } from "@bulkhead/protocol";
 import { unsandboxed } from "../../outside-sandbox.ts";
 import { asPostgres } from "./access.ts";
+import { readBackupTime } from "./backup-time.ts";
 import { layoutsOf } from "./layout.ts";
 import { query } from "./queries.ts";
 
@@ -24,6 +25,9 @@ interface Server extends WalPosition {
 }
 
 const timeoutMs = 30_000;
+
+/** An exit code of pgBackRest. */
+const invalidOption = 31;
 
 // It fails on a replica.
 const serverQuery = `SELECT json_build_object(
@@ -92,11 +96,7 @@ export async function fromCommand(run: Run, command: string[]): Promise<BackupRe
     );
   const line = stdout.trim().split("\n").at(-1)?.trim() ?? "";
   if (line === "") return found("none", `${command[0]} printed no time`);
-  const at = /^\d{1,10}(\.\d+)?$/.test(line)
-    ? Number(line) * 1000
-    : /^\d{4}-\d\d-\d\d/.test(line)
-      ? Date.parse(line)
-      : Number.NaN;
+  const at = readBackupTime(line);
   // A time in the future would never become too old.
   if (at >= 0 && at < Date.now() + 3_600_000) return { result: "ok", at: Math.round(at), text: "" };
   return found(
@@ -105,7 +105,7 @@ export async function fromCommand(run: Run, command: string[]): Promise<BackupRe
   );
 }
 
-async function fromPgBackRest(run: Run, server: Server, named: string | null): Promise<BackupReport> {
+export async function fromPgBackRest(run: Run, server: Server, named: string | null): Promise<BackupReport> {
   const [, program = "pgbackrest", words = ""] =
     /(?:^|[\s"'])((?:\/[\w./-]*\/)?pgbackrest)["']?(\s.*)/.exec(server.archiveCommand) ?? [];
   const option = (name: string): string | undefined =>
@@ -123,7 +123,14 @@ async function fromPgBackRest(run: Run, server: Server, named: string | null): P
     "--log-level-console=off",
     "--log-level-stderr=error",
   ];
-  const info = await run([...command, "--output=json", "info"]);
+  const ask = (): ReturnType<Run> => run([...command, "--output=json", "info"]);
+  let info = await ask();
+  // From version 2.59, pgBackRest refuses root even for commands that only read.
+  if (info.code === invalidOption) {
+    command.unshift("env", "PGBACKREST_ALLOW_ROOT=y");
+    const again = await ask();
+    if (again.code === 0) info = again;
+  }
   if (info.code !== 0) return found("unreadable", info.stderr || "pgBackRest did not answer");
   const { report, wal } = lastBackupIn(info.stdout, server.systemId);
   if (!wal) return report;
