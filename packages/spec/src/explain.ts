@@ -133,7 +133,9 @@ function explainValue(issue: Issue, node: unknown, name: string): ErrorText {
   // Zod sees a key written with "?", but a lookup by path does not find it.
   if (issue.code !== "custom" && (isEmpty || (node === undefined && issue.message.startsWith("Invalid"))))
     return explainEmpty(name);
-  if (isScalar(node) && typeof node.value === "string") {
+  // A check with `about` depends on other values too, so this one's spelling is not the mistake.
+  const isAboutOthers = issue.code === "custom" && issue.params?.["about"] !== undefined;
+  if (isScalar(node) && typeof node.value === "string" && !isAboutOthers) {
     const words =
       explainControlCharacter(name, node.value) ??
       lookalikeIn(node.value) ??
@@ -141,6 +143,15 @@ function explainValue(issue: Issue, node: unknown, name: string): ErrorText {
     if (words !== null) return words;
   }
   if (isSeq(node) && name !== "ports" && isOneValue(issue)) return explainList(node.items.map(textOf), name);
+  if (
+    isMap(node) &&
+    isOneValue(issue) &&
+    (issue.code !== "invalid_union" || issue.message.startsWith("Invalid"))
+  )
+    return {
+      message: `${name} takes one value, not a map`,
+      cure: `Write the value directly after "${name}:".`,
+    };
   // A custom message from the schema is more specific than a type error, so replace only zod's default.
   if (issue.code === "invalid_type" && issue.message.startsWith("Invalid"))
     return explainType(issue.expected, node, name);
