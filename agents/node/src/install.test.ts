@@ -94,6 +94,9 @@ describe("the install script", () => {
     const ended = await install({ BULKHEAD_TOKEN_FILE: tokenFile(token) });
     expect(ended).toMatchObject({ exitCode: 0, stderr: "" });
     expect(ended.stdout).toContain("enrolled as node web-1");
+    expect(ended.stdout).toMatch(
+      /Next: .*"bulkhead nodes add web-1".*\nFor a new service, run "bulkhead init".*\n$/,
+    );
     expect(ended.stdout + ended.stderr).not.toContain(token.split(".")[1]);
     const agent = await runProgram(join(root, "usr/local/bin/bulkhead-agent"), ["--version"]);
     expect(agent).toMatchObject({ exitCode: 0, stdout: `${version}\n` });
@@ -266,6 +269,30 @@ describe("a failed installation leaves nothing behind and prints a fix:", () => 
     controller.tokens.clear();
     const ended = await install({ BULKHEAD_TOKEN_FILE: tokenFile(token) });
     expectNothing(ended, /The token was already used\. Create a new one/);
+  });
+
+  it("a used token with a role, before any package", async () => {
+    const token = `${controller.token("web-1")}.front`;
+    controller.tokens.clear();
+    const ended = await install({ BULKHEAD_TOKEN_FILE: tokenFile(token) });
+    expectNothing(ended, /already used[^]*nothing was installed/);
+    expect(ended.stdout).toBe("");
+  });
+
+  it.each(["curl", "wget"])("a controller without Node.js for this machine, with %s", async (program) => {
+    controller.refusals.set(
+      `/agent/node-linux-${process.arch}.tgz.sha256`,
+      "Install Node.js: tar '*/bin/node'",
+    );
+    const ended = await install({ BULKHEAD_NODE: "", PATH: pathWith([...tools, program]) });
+    expectNothing(ended, /bulkhead: Install Node.js: tar '\*\/bin\/node'\n$/);
+  });
+
+  it("a mistyped argument", async () => {
+    expectNothing(
+      await install({}, template.replace('main "$@"', "main unistall")),
+      /unknown arguments: unistall/,
+    );
   });
 
   // The two clocks are read one after the other, in whole seconds, so the gap is never exact.

@@ -3,16 +3,18 @@
  * for admins. No command takes a secret as an argument.
  */
 
-import { readFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { wlbsCommand } from "@bulkhead/core/fields";
-import { errorText, type MachineRole, machineRoleNames } from "@bulkhead/core/fleet";
+import { errorText, escapeControls, type MachineRole, machineRoleNames } from "@bulkhead/core/fleet";
 import type { CommandResult } from "@bulkhead/protocol";
 import { requestLocalServer, runCommand, systemClock } from "@bulkhead/runtime";
-import { Argument, Command, CommanderError, InvalidArgumentError } from "commander";
+import { readLimited, refuseOptionsAsValues } from "@bulkhead/runtime/user-input";
+import { Argument, Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { loadConfig } from "./base/config.ts";
 import { loadIdentity } from "./base/identity.ts";
 import { nodePaths } from "./base/paths.ts";
+import { loadRole } from "./base/role.ts";
 import { write, writeLine } from "./base/terminal.ts";
 import { agentVersion, releaseOf } from "./base/version.ts";
 import { yesOption } from "./commands/confirm-outage.ts";
@@ -26,6 +28,7 @@ import { runDaemon } from "./daemon/run-daemon.ts";
 import { check } from "./enrollment/check.ts";
 import { enroll } from "./enrollment/enroll.ts";
 import { checkEnrollment, isEnrolled } from "./enrollment/enrollment-status.ts";
+import { nextStep } from "./enrollment/next-step.ts";
 import { prepare } from "./enrollment/prepare.ts";
 import { saveProxySettings } from "./enrollment/proxy-settings.ts";
 import { uninstall } from "./enrollment/uninstall.ts";
@@ -56,6 +59,7 @@ const system = createSystemReader({
   machineIdPath: paths.machineId,
   agentVersion,
   release,
+  rolePath: paths.role,
   failedUpdate: () => lastFailure(paths.failedUpdate, release),
   facts,
   ...(paths.root === "/" && {
@@ -65,6 +69,14 @@ const system = createSystemReader({
   }),
   run: runCommand,
 });
+
+interface EnrolOptions {
+  controller: string;
+  tokenFile?: string;
+  name?: string;
+  dryRun?: boolean;
+  nextStepFile?: string;
+}
 
 const program = new Command("bulkhead-agent")
   .description("The Bulkhead agent for this node.")
@@ -82,15 +94,21 @@ program
   .requiredOption("--controller <url>", "controller address, for example https://bulkhead.example")
   .option("--token-file <file>", "file containing only the token")
   .option("--name <name>", "name of the node, if the token has none (default: the short host name)")
-  .action(
-    async ({ controller, tokenFile, name }: { controller: string; tokenFile?: string; name?: string }) => {
-      const token = readFileSync(tokenFile ?? 0, "utf8");
-      const node = await enroll({ controllerUrl: controller, token, name, paths, system, environment });
-      if (!node.ok) return fail(node.problem);
-      writeLine(`This machine is enrolled as node ${node.value}.`);
-      saveProxy();
-    },
-  );
+  .option("--dry-run", "only check that the controller would accept the token and this machine")
+  .addOption(
+    new Option("--next-step-file <file>", "where the install script finds its last lines").hideHelp(),
+  )
+  .action(async (options: EnrolOptions) => {
+    const { controller: controllerUrl, tokenFile, name, dryRun: isTrial, nextStepFile } = options;
+    const token = readLimited(tokenFile ?? 0);
+    const answer = await enroll({ controllerUrl, token, name, isTrial, paths, system, environment });
+    if (!answer.ok) return fail(answer.problem);
+    if (isTrial) return writeLine(`The token is valid. This machine will be node ${answer.value.node}.`);
+    writeLine(`This machine is enrolled as node ${answer.value.node}.`);
+    saveProxy();
+    if (nextStepFile)
+      writeFileSync(nextStepFile, `${escapeControls(nextStep(answer.value, loadRole(paths.role)), "\n")}\n`);
+  });
 
 program
   .command("enrolled")
@@ -100,7 +118,7 @@ program
   .option("--token-file <file>", "file containing a token")
   .option("--controller <url>", "also check with the controller at this address, and use it from now on")
   .action(async ({ tokenFile, controller }: { tokenFile?: string; controller?: string }) => {
-    const token = tokenFile === undefined ? null : readFileSync(tokenFile, "utf8");
+    const token = tokenFile === undefined ? null : readLimited(tokenFile);
     if (controller === undefined) {
       process.exitCode = isEnrolled(paths.identity, token) ? 0 : 1;
       return;
@@ -147,7 +165,7 @@ addFirewallCommand(program, paths.socket);
 program
   .command("apply <file>")
   .description("apply a signed bundle from a file when the controller is unreachable")
-  .action((file: string) => ask(paths.socket, { verb: "apply", bundle: readFileSync(file, "utf8") }));
+  .action((file: string) => ask(paths.socket, { verb: "apply", bundle: readLimited(file) }));
 
 program
   .command("check")
@@ -227,6 +245,7 @@ function fail(problem: string, exitCode: number = exitCodes.failed): void {
 // Exit as if by SIGPIPE when the reader closes the pipe, for example with "| head".
 process.stdout.on("error", () => process.exit(141));
 
+refuseOptionsAsValues(program);
 program.parseAsync().catch((error: unknown) => {
   if (error instanceof InvalidArgumentError) fail(error.message, exitCodes.usage);
   // Commander has already printed its error message or the requested help.

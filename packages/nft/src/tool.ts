@@ -2,7 +2,9 @@
  * The only place in the project that spawns `nft`, `ip`, `bridge`, `tc`, `ss` and `conntrack`. Every call has a
  * timeout, after which the tool is killed.
  */
+
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { fixedLanguage } from "@bulkhead/core/fleet";
 
 export interface ToolResult {
   /** Null if the tool was killed on timeout. */
@@ -14,7 +16,7 @@ export interface ToolResult {
 /** The tools must be found despite systemd's minimal PATH, print English messages, and write no history file. */
 const environment = {
   PATH: "/usr/sbin:/usr/bin:/sbin:/bin",
-  LC_ALL: "C",
+  ...fixedLanguage,
   HOME: "/nonexistent",
 };
 

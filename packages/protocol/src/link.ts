@@ -4,7 +4,7 @@
  * -> messages in both directions. Both ends validate everything, and an invalid message closes the link. Unknown
  * fields are dropped, because a newer agent may send more.
  */
-import { platformKinds } from "@bulkhead/core/fleet";
+import { machineRoleNames, platformKinds } from "@bulkhead/core/fleet";
 import {
   address,
   base64Text,
@@ -77,6 +77,8 @@ const inventoryReport = z.object({
   understands: rows(name).exactOptional(),
   /** The agent's directory in `/opt/bulkhead/releases`. Omitted if it is too old to update itself or is installed elsewhere. */
   release: name.exactOptional(),
+  /** The role that the machine was last prepared for. */
+  preparedAs: z.enum(machineRoleNames).exactOptional(),
   /** Set by the controller, when the machine has said that its agent was removed. */
   isUninstalled: z.literal(true).exactOptional(),
   /** The last update, if it was rolled back. */
@@ -290,5 +292,7 @@ export const enrollResponse = z.object({
   controllerKey: base64Text.max(1024),
   /** The first 22 characters of the base64url SHA-256 of the DER. The agent compares it with the one in the token. */
   keyId: idText,
+  /** Present if the fleet file already has the node, so that it gets its service without a deployment. */
+  hasService: z.literal(true).exactOptional(),
 });
 export type EnrollResponse = z.infer<typeof enrollResponse>;

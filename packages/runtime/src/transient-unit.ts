@@ -1,8 +1,10 @@
 /** Runs a program in a transient systemd unit, which is outside the agent's sandbox. */
+
 import { createReadStream } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { fixedLanguage } from "@bulkhead/core/fleet";
 
 const outputLimitBytes = 8 * 1024 * 1024;
 
@@ -55,7 +57,7 @@ export async function runInTransientUnit<Result extends { stdout: string; stderr
       "--property=LogLevelMax=notice",
       // A unit outlives the process that waits for it, and gets systemd's environment instead of ours.
       `--property=RuntimeMaxSec=${timeoutMs}ms`,
-      "--setenv=LC_ALL=C",
+      ...Object.entries(fixedLanguage).map(([name, value]) => `--setenv=${name}=${value}`),
       ...(timeZone === undefined ? [] : [`--setenv=TZ=${timeZone}`]),
       "--",
       // SELinux takes a unit that starts with a shell for an init script, and confines the programs that it runs.

@@ -115,3 +115,23 @@ it("core depends only on pure libraries", () => {
 function withoutComments(text: string): string {
   return text.replace(/\/\*[\s\S]*?\*\//g, "").replace(/(^|\s)\/\/.*$/gm, "");
 }
+
+/** These start programs on a node, but parse none of their sentences. */
+const unparsed = [
+  "agents/node/src/enrollment/logged-script.ts",
+  "agents/node/src/update/change-release.ts",
+  "packages/runtime/src/hook-launcher.ts",
+  "packages/runtime/src/run-script.ts",
+];
+
+it("a node's programs run in the fixed language", () => {
+  const wrong = files
+    .filter(({ name }) => /^(agents\/\w+|packages\/(nft|pacemaker|runtime))\/src\//.test(name))
+    .filter(
+      ({ name, text }) =>
+        /^import \{.*\b(spawn|exec).* from "node:child_process"/m.test(text) && !unparsed.includes(name),
+    )
+    .filter(({ text }) => !/\b(fixedLanguage|programEnvironment|updateEnvironment)\b/.test(text))
+    .map(({ name }) => name);
+  expect(wrong, "Use runCommand, or pass fixedLanguage in the environment.").toEqual([]);
+});

@@ -24,6 +24,8 @@ export const integrationPrograms: Programs = {
   zsh: "zsh",
   fish: "fish",
   ...keepalived,
+  "iptables-restore": "iptables",
+  "mkfs.btrfs": "btrfs-progs",
   dnf: "dnf",
   zypper: "zypper",
   rpmbuild: "rpm",

@@ -14,6 +14,8 @@ export interface NodePaths {
   passwords: string;
   /** 0600: private keys and the controller's key. */
   identity: string;
+  /** The role that the machine was prepared for. */
+  role: string;
   /** 0600: last good bundle. */
   policy: string;
   /** 0600: a downloaded release, until it is installed. */
@@ -42,6 +44,7 @@ export function nodePaths(root: string): NodePaths {
     environment: join(root, "etc/bulkhead/agent.env"),
     passwords: join(root, "etc/bulkhead/passwords"),
     identity: join(root, "var/lib/bulkhead/identity.json"),
+    role: join(root, "var/lib/bulkhead/role"),
     policy: join(root, "var/lib/bulkhead/policy.json"),
     newRelease: join(root, "var/lib/bulkhead/agent.tgz"),
     units: join(root, "etc/systemd/system"),

@@ -1,7 +1,9 @@
 /** Warns before a local command that would leave a service without a node, and asks on a terminal. */
+
 import { createInterface } from "node:readline";
 import type { CommandResult } from "@bulkhead/protocol";
 import { requestLocalServer } from "@bulkhead/runtime";
+import { limitedStdin } from "@bulkhead/runtime/user-input";
 import type { LocalRequest } from "../base/local-protocol.ts";
 import { write, writeLine } from "../base/terminal.ts";
 
@@ -15,7 +17,7 @@ export async function confirmOutage(socket: string, query: LocalRequest, mayAsk:
   for (const warning of warnings) writeLine(`Warning: ${String(warning)}`, "stderr");
   if (!mayAsk || !process.stdin.isTTY || !process.stderr.isTTY) return true;
   write('Continue? Type "yes": ', "stderr");
-  const lines = createInterface({ input: process.stdin });
+  const lines = createInterface({ input: limitedStdin() });
   const answer = await lines[Symbol.asyncIterator]().next();
   lines.close();
   return String(answer.value).trim().toLowerCase() === "yes";

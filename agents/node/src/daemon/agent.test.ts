@@ -15,7 +15,7 @@ afterEach(() => fixture.close());
 
 describe("enrollment", () => {
   it("stores private keys readable only by root, and never sends them", async () => {
-    expect(await fixture.enrollAs("web-1")).toEqual({ ok: true, value: "web-1" });
+    expect(await fixture.enrollAs("web-1")).toMatchObject({ ok: true, value: { node: "web-1" } });
     expect(statSync(fixture.paths.identity).mode & 0o777).toBe(0o600);
     expect(JSON.stringify(fixture.controller.node)).not.toContain("PRIVATE");
     expect(isEnrolled(fixture.paths.identity, null)).toBe(true);

@@ -11,7 +11,7 @@ test("warns with the fix while a required port is blocked, and checks less often
   const firewall: Firewall = {
     name: "ufw",
     isOpen: ({ first }) => isOpen && first !== 5433,
-    commandsFor: (closed) => closed.map(({ first }) => `open ${first}`),
+    changesFor: (closed) => ({ now: closed.map(({ first }) => `open ${first}`), boot: [] }),
   };
   const read = vi.fn(() => Promise.resolve(firewall));
   const clock: Clock = { nowMs: () => nowMs, monotonicMs: () => nowMs, after: () => () => undefined };

@@ -1,8 +1,15 @@
 /** Raises a warning while the local firewall blocks ports that the node's service needs. */
 import { blockedPortsWarning, type Tier, withoutIgmp } from "@bulkhead/core/firewall";
-import { type Clock, type Health, type Logger, startTaskLoop, type TaskLoop } from "@bulkhead/runtime";
+import {
+  type Clock,
+  type Health,
+  type Logger,
+  runWithLongTimeout,
+  startTaskLoop,
+  type TaskLoop,
+} from "@bulkhead/runtime";
 import { runOutsideSandbox } from "../machine/outside-sandbox.ts";
-import { readFirewall, runWithLongTimeout } from "../machine/read-firewall.ts";
+import { readFirewall } from "../machine/read-firewall.ts";
 
 /** A service change or a fixed firewall is noticed within this interval. */
 const periodMs = 30_000;

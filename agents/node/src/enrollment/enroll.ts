@@ -10,7 +10,6 @@ import {
   keyFingerprint,
   maxEnrollBytes,
   type Parsed,
-  parsed,
   parseEnrollResponse,
   parseToken,
   publicKeyText,
@@ -32,14 +31,16 @@ export interface EnrollOptions {
   token: string;
   /** The name to use instead of the host name, if the token has none. */
   name?: string | undefined;
+  /** Only asks whether the enrollment would succeed. */
+  isTrial?: boolean | undefined;
   paths: NodePaths;
   system: SystemReader;
   /** Provides the HTTP proxy settings, if any. */
   environment: Environment;
 }
 
-/** Stores the identity and returns the node's name, or an error message that never contains the token. */
-export async function enroll(options: EnrollOptions): Promise<Parsed<string>> {
+/** Stores the identity and returns the controller's response, or an error message that never contains the token. */
+export async function enroll(options: EnrollOptions): Promise<Parsed<EnrollResponse>> {
   const token = parseToken(options.token);
   if (!token.ok) return token;
   const keys = newNodeKeys();
@@ -57,6 +58,7 @@ export async function enroll(options: EnrollOptions): Promise<Parsed<string>> {
     return unreadable(
       `The server at ${options.controllerUrl} is not the controller that issued the token. Check the address and which server it points to.`,
     );
+  if (options.isTrial) return answer;
   const identity: Identity = {
     ...keys,
     node: answer.value.node,
@@ -65,11 +67,11 @@ export async function enroll(options: EnrollOptions): Promise<Parsed<string>> {
   removePolicy(options.paths.policy);
   storeConfig(options.paths.config, { controllers: [options.controllerUrl] });
   storeIdentity(options.paths.identity, identity);
-  return parsed(identity.node);
+  return answer;
 }
 
 async function requestEnrollment(options: EnrollOptions, request: object): Promise<Parsed<EnrollResponse>> {
-  const url = new URL("/agent/enrol", options.controllerUrl);
+  const url = new URL(options.isTrial ? "/agent/enrol/check" : "/agent/enrol", options.controllerUrl);
   const bounds = { timeoutMs: answerTimeoutMs, answerBytesMax: maxEnrollBytes };
   try {
     const answer = await postJson(url, request, { environment: options.environment, ...bounds });

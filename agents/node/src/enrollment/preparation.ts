@@ -1,18 +1,14 @@
-/** The steps that make a machine ready for a role. Each is safe to repeat. */
-import { blockedPorts, type Firewall } from "@bulkhead/core/firewall";
-import { type Distribution, type MachineRole, machineRoles } from "@bulkhead/core/fleet";
+/** The steps that make a machine ready for a role. */
+import { join } from "node:path";
+import { type Distribution, type MachineRole, machineRoles, offeredPackages } from "@bulkhead/core/fleet";
+import { postgresPrograms, preparedServices } from "../machine/software.ts";
+import { runLogged } from "./logged-script.ts";
+import { firewallSteps } from "./open-ports.ts";
+import { postgresqlSteps } from "./prepare-postgresql.ts";
+import type { MachineTools, PreparationStep } from "./step.ts";
 
-export interface PreparationStep {
-  /** Shown before the admin agrees. */
-  text: string;
-  script: string;
-}
-
-export interface UnpreparedMachine {
+export interface UnpreparedMachine extends MachineTools {
   distribution: Distribution;
-  firewall: Firewall | null;
-  /** Its version stays. */
-  hasPostgresql: boolean;
   /** It already serves in a cluster or pair, so its cluster software stays as it is. */
   isMember: boolean;
   /** The port of a controller on this machine. */
@@ -25,56 +21,57 @@ const disableDaemons = (units: string): string =>
 
 const daemons = { wlbs: null, mscs: "pacemaker corosync corosync-qdevice sbd", witness: "corosync-qnetd" };
 
-const postgresqlSteps: PreparationStep[] = [
-  {
-    text: "Keep PostgreSQL from starting at boot, because the pair starts it. Create an empty database cluster if there is none.",
-    script: `for unit in $(systemctl list-unit-files --state=enabled --no-legend 'postgresql.service' 'postgresql-[0-9]*.service' | cut -d ' ' -f 1); do
-  systemctl -q disable "$unit"
-done
-data=/var/lib/pgsql/data
-if [ -x /usr/bin/initdb ] && [ -d /var/lib/pgsql ] && [ -z "$(ls -A $data 2>/dev/null)" ]; then
-  runuser -u postgres -- /usr/bin/initdb --pgdata=$data --locale=C.UTF-8 --auth-local=peer --auth-host=scram-sha-256 >/dev/null
-fi`,
-  },
-  {
-    text: "Admit PostgreSQL clients from this machine's subnets with a password, unless pg_hba.conf has rules for other machines.",
-    script: `for file in /etc/postgresql/*/*/pg_hba.conf /var/lib/pgsql/data/pg_hba.conf /var/lib/pgsql/*/data/pg_hba.conf; do
-  [ ! -f "$file" ] || grep -E '^[[:space:]]*(host|include)' "$file" | grep -qvE '[[:space:]](127.0.0.1/32|::1/128)' ||
-    printf '\\nhost all all samenet scram-sha-256\\n' >>"$file"
-done`,
-  },
-];
-
-export function preparationFor(role: MachineRole, machine: UnpreparedMachine): PreparationStep[] {
-  const { distribution, hasPostgresql, isMember } = machine;
-  if (isMember && (role !== "postgresql" || hasPostgresql)) return firewallSteps(role, machine);
-  const { service, packages } = machineRoles[role];
-  const names = packages
-    .filter((need) => (need === "postgresql" ? !hasPostgresql : !isMember))
-    .map((need) => distribution.packages[need])
-    .join(" ");
-  const units = isMember ? null : daemons[service];
+/** Changes nothing. Rejects if the role cannot keep its promise on this machine. */
+export async function preparationFor(
+  role: MachineRole,
+  machine: UnpreparedMachine,
+): Promise<PreparationStep[]> {
+  const { isMember, controllerPort, root } = machine;
+  const { service, tcpPorts } = machineRoles[role];
+  const ports = await firewallSteps(machine, {
+    service,
+    tcpPorts: [...tcpPorts, ...(controllerPort ? [controllerPort] : [])],
+  });
+  // An installed PostgreSQL keeps its version.
+  const hasPostgresql = postgresPrograms(root).length > 0;
+  if (isMember && (role !== "postgresql" || hasPostgresql)) return ports;
   return [
-    {
-      text: `Install these packages, without starting or enabling their services: ${names}`,
-      script: `${distribution.installUnattended} ${names}\n${units === null ? "" : disableDaemons(units)}`,
-    },
-    ...(role === "postgresql" ? postgresqlSteps : []),
-    ...firewallSteps(role, machine),
+    await packageStep(role, machine, hasPostgresql),
+    ...(role === "postgresql" ? postgresqlSteps(machine) : []),
+    ...ports,
   ];
 }
 
-function firewallSteps(
+async function packageStep(
   role: MachineRole,
-  { firewall, controllerPort }: UnpreparedMachine,
-): PreparationStep[] {
-  const { service, tcpPorts } = machineRoles[role];
-  const closed = firewall
-    ? blockedPorts(firewall, service, [...tcpPorts, ...(controllerPort ? [controllerPort] : [])])
-    : [];
-  if (!firewall || closed.length === 0) return [];
-  const commands = firewall.commandsFor(closed);
-  return [
-    { text: [`Open ports in ${firewall.name}:`, ...commands].join("\n      "), script: commands.join("\n") },
-  ];
+  machine: UnpreparedMachine,
+  hasPostgresql: boolean,
+): Promise<PreparationStep> {
+  const { distribution, isMember, root } = machine;
+  const { service, packages, title } = machineRoles[role];
+  const listed = packages
+    .filter((need) => (need === "postgresql" ? !hasPostgresql : !isMember))
+    .map((need) => distribution.packages[need])
+    .join(" ");
+  const names = distribution.family === "debian" ? offeredPackages(listed, await aptOffers(machine)) : listed;
+  const units = isMember ? null : daemons[service];
+  const log = join(root, "var/log/bulkhead-prepare.log");
+  return {
+    text: `Install these packages, without starting or enabling their services: ${names}`,
+    run: async () => {
+      runLogged(
+        `${distribution.installUnattended} ${names}\n${units === null ? "" : disableDaemons(units)}`,
+        log,
+      );
+      if (!preparedServices(root).includes(service))
+        throw new Error(`The programs of a ${title} are still missing. See ${log}.`);
+      return `The packages are installed. The package manager's output is in ${log}.`;
+    },
+  };
+}
+
+/** The packages with resource agents and fence agents that apt can install. Empty before its first update. */
+async function aptOffers({ run }: MachineTools): Promise<string[]> {
+  const { stdout } = await run("apt-cache", ["policy", "^fence-agents", "^resource-agents"]);
+  return [...stdout.matchAll(/^(\S+):\n.*\n {2}Candidate: (?!\(none\))/gm)].map(([, name = ""]) => name);
 }

@@ -1,9 +1,14 @@
 /** Handles `node.survey`: what this machine could serve. It changes nothing. */
 
+import { existsSync } from "node:fs";
 import { get } from "node:http";
-import { canonicalAddress, inSubnet, isIpv4, isServerUnit } from "@bulkhead/core/fleet";
+import { join } from "node:path";
+import { canonicalAddress, distributionOf, inSubnet, isIpv4, isServerUnit } from "@bulkhead/core/fleet";
 import type { Survey } from "@bulkhead/core/proposal";
 import type { CommandResult } from "@bulkhead/protocol";
+import { nodePaths } from "../base/paths.ts";
+import { loadRole } from "../base/role.ts";
+import { osReleaseOf } from "../base/system-files.ts";
 import { whoAnswers } from "../machine/network.ts";
 import { runOutsideSandbox } from "../machine/outside-sandbox.ts";
 import { postgresClusters, preparedServices } from "../machine/software.ts";
@@ -24,8 +29,13 @@ export async function surveyMachine(root: string, asked = ""): Promise<CommandRe
   ]);
   const wildcard = address === null || isIpv4(address) ? "0.0.0.0" : "::";
   const servers = found.filter((server) => ["*", wildcard, address].includes(server.address));
+  const role = loadRole(nodePaths(root).role);
   const data: Survey = {
     preparedFor: preparedServices(root),
+    ...(role && { role }),
+    lacksFenceAgents: distributionOf(osReleaseOf(root)).lacksFenceAgents.filter(
+      (agent) => !existsSync(join(root, "usr/sbin", agent)),
+    ),
     servers: servers.map(({ port, program, unit, state }) => ({
       port,
       program,

@@ -3,7 +3,7 @@
  * nothing changes for the next boot, and the agent undoes them if the controller falls silent or the agent itself restarts.
  */
 import { keepalivedUse } from "@bulkhead/core/fields";
-import { canonicalAddress, errorText, formatList } from "@bulkhead/core/fleet";
+import { canonicalAddress, errorText, formatList, shellWord } from "@bulkhead/core/fleet";
 import type { KeepalivedFacts, WlbsPolicy } from "@bulkhead/core/wlbs";
 import {
   type CommandResult,
@@ -69,7 +69,7 @@ export class KeepalivedSwitch {
     if (!policy || keepalived?.state !== "running") return null;
     const vips = policy.vips.map(({ address }) => address).filter((vip) => keepalived.vips.includes(vip));
     if (vips.length === 0) return null;
-    return `keepalived runs here for ${formatList(vips)}. To take over, run: bulkhead wlbs switch ${policy.cluster}`;
+    return `keepalived runs here for ${formatList(vips)}. To take over, run: bulkhead wlbs switch ${shellWord(policy.cluster)}`;
   }
 
   async inspect({ ask = "" }: Record<string, string>): Promise<CommandResult> {

@@ -1,6 +1,6 @@
 /** The steps that move one machine between keepalived and its cluster. Each one can be repeated. */
 import { heldVips } from "@bulkhead/core/fields";
-import { errorText, formatList } from "@bulkhead/core/fleet";
+import { errorText, formatList, shellLine, shellWord } from "@bulkhead/core/fleet";
 import type { KeepalivedMachine, WlbsStatus } from "@bulkhead/core/wlbs";
 import type { CommandResult } from "@bulkhead/protocol";
 import type { Clock } from "@bulkhead/runtime";
@@ -100,7 +100,7 @@ export class SwitchSteps {
     if (units.length === 0) return;
     await this.#system.systemctl(...args, "--", ...units).catch((error: unknown) => {
       throw new Error(
-        `systemctl ${args[0]} ${units.join(" ")} failed: ${errorText(error).trim().split("\n").slice(1).join(" ")}`,
+        `systemctl ${shellWord(args[0] ?? "")} ${shellLine(units)} failed: ${errorText(error).trim().split("\n").slice(1).join(" ")}`,
       );
     });
   }

@@ -1,4 +1,5 @@
 /** Answers `node.logs` from the systemd journal, with limits on time, size and concurrency. */
+
 import { spawn } from "node:child_process";
 import {
   type CommandResult,
@@ -9,6 +10,7 @@ import {
   logMessageBytesMax,
   parseJournalQuery,
 } from "@bulkhead/protocol";
+import { programEnvironment } from "@bulkhead/runtime";
 import { type JournalFields, journalEntries } from "./journal-export.ts";
 import { routineFilter } from "./routine-lines.ts";
 
@@ -48,7 +50,7 @@ async function runJournalctl(program: string, query: JournalQuery): Promise<Comm
     ...(query.until === null ? [] : [`--until=@${((query.until + 1) / 1000).toFixed(3)}`]),
     ...query.units.map((unit) => `--unit=${unit}`),
   ];
-  const child = spawn(program, args, { stdio: ["ignore", "pipe", "pipe"] });
+  const child = spawn(program, args, { env: programEnvironment(), stdio: ["ignore", "pipe", "pipe"] });
   const timer = setTimeout(() => child.kill("SIGKILL"), timeoutMs);
   let stderr = "";
   child.stderr.on("data", (chunk: Buffer) => {

@@ -1,6 +1,5 @@
 /** Runs a command in a transient unit outside the agent's sandbox, where /run is writable and other users' processes are visible. */
-import { type RunCommand, runInTransientUnit, serviceDirectory } from "@bulkhead/runtime";
-import { runWithLongTimeout } from "./read-firewall.ts";
+import { type RunCommand, runInTransientUnit, runWithLongTimeout, serviceDirectory } from "@bulkhead/runtime";
 
 export const runOutsideSandbox: RunCommand = async (file, args) => {
   const directory = serviceDirectory();

@@ -126,7 +126,7 @@ function modificationTimes(root: string, patterns: string[]): number[] {
 
 async function countUpdates({ root, run }: UpdateCounterOptions, manager: PackageManager): Promise<Count> {
   const { program, args, environment = [], update, security } = manager;
-  const command = ["LC_ALL=C", ...environment, join(root, program), ...args];
+  const command = [...environment, join(root, program), ...args];
   const { exitCode, stdout, stderr } = await run("env", command);
   if (exitCode !== 0) {
     const cause = stderr.trim().split("\n").at(-1) || "it did not finish";

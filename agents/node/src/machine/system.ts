@@ -1,10 +1,12 @@
 /** Read-only queries about the machine: its identity, its addresses, and which cluster daemons are present. */
+
 import { readFileSync } from "node:fs";
 import { hostname, networkInterfaces, release } from "node:os";
 import { supportedFeatures } from "@bulkhead/core/fields";
 import { canonicalAddress, type LowDisk } from "@bulkhead/core/fleet";
 import type { FailedUpdate, InventoryReport, SystemFacts } from "@bulkhead/protocol";
 import type { RunCommand } from "@bulkhead/runtime";
+import { loadRole } from "../base/role.ts";
 import { textOf } from "../base/system-files.ts";
 import { type OutdatedServers } from "./outdated-servers.ts";
 import { type DetectOptions, ServiceDetector } from "./service-detector.ts";
@@ -17,6 +19,7 @@ export interface SystemReader {
 
 export interface SystemReaderOptions {
   machineIdPath: string;
+  rolePath?: string;
   agentVersion: string;
   /** Null or omitted if the agent cannot update itself. */
   release?: string | null;
@@ -39,6 +42,7 @@ export function createSystemReader(options: SystemReaderOptions): SystemReader {
       hostname: hostname(),
       agentVersion: options.agentVersion,
       kernel: release(),
+      ...roleIn(options.rolePath),
       ...(await systemAndDisks(options)),
       ...(detect?.isRoutine && watchedFaults(options)),
       addresses: localAddresses(),
@@ -48,6 +52,11 @@ export function createSystemReader(options: SystemReaderOptions): SystemReader {
       servicesSeen: await services.read(detect),
     }),
   };
+}
+
+function roleIn(path: string | undefined): Pick<InventoryReport, "preparedAs"> {
+  const role = path === undefined ? undefined : loadRole(path);
+  return role ? { preparedAs: role } : {};
 }
 
 async function systemAndDisks(

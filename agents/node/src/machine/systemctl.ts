@@ -1,6 +1,8 @@
 /** Runs `systemctl` for the agent's own units. */
+
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
+import { programEnvironment } from "@bulkhead/runtime";
 
 /** Resolves with the output, and rejects if the command fails. */
 export type Systemctl = (...args: string[]) => Promise<string>;
@@ -9,4 +11,4 @@ export type Systemctl = (...args: string[]) => Promise<string>;
 const limitMs = 120_000;
 
 export const runSystemctl: Systemctl = async (...args) =>
-  (await promisify(execFile)("systemctl", args, { timeout: limitMs })).stdout;
+  (await promisify(execFile)("systemctl", args, { timeout: limitMs, env: programEnvironment() })).stdout;

@@ -1,5 +1,5 @@
 /** Handles the `patch.*` commands. Each is safe to repeat: an update is named by its ID, and a reboot by the boot that it ends. */
-import { errorText } from "@bulkhead/core/fleet";
+import { errorText, shellWord } from "@bulkhead/core/fleet";
 import { updateUnit } from "@bulkhead/core/patching/request";
 import type { CommandResult, PatchReport, SystemFacts } from "@bulkhead/protocol";
 import { createSerialQueue, type RunCommand } from "@bulkhead/runtime";
@@ -24,7 +24,7 @@ export type PatchHandler = (verb: string, args: Args) => Promise<CommandResult>;
 const ok: CommandResult = { code: "ok", message: "" };
 const refused = (message: string): CommandResult => ({ code: "refused", message });
 const stillRunning = refused(
-  `An earlier update is still running. Wait for it. If it is stuck, stop it with systemctl kill ${updateUnit}.`,
+  `An earlier update is still running. Wait for it. If it is stuck, stop it with systemctl kill ${shellWord(updateUnit)}.`,
 );
 
 export function createPatchHandler(options: PatchOptions): PatchHandler {

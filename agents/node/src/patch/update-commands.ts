@@ -1,7 +1,7 @@
 /** The programs that update this machine: its package manager, or a script that root has put there. The controller sends only a name. */
 import { statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { type Distribution, knownDistribution } from "@bulkhead/core/fleet";
+import { type Distribution, fixedLanguage, knownDistribution } from "@bulkhead/core/fleet";
 import { scriptDirectory, scriptNameHint, scriptNamePattern } from "@bulkhead/core/patching/request";
 import { type Parsed, parsed, unreadable } from "@bulkhead/protocol";
 import { osReleaseOf } from "../base/system-files.ts";
@@ -35,6 +35,8 @@ export interface UpdateCommand {
 export const updateEnvironment = {
   PATH: "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
   HOME: "/root",
+  ...fixedLanguage,
+  // Package scripts may pass this on to what they create.
   LC_ALL: "C.UTF-8",
   DEBIAN_FRONTEND: "noninteractive",
   UCF_FORCE_CONFFOLD: "1",

@@ -52,6 +52,8 @@ export class FakeController {
   welcomeKey = this.signingKey;
   /** How far its clock is ahead of this machine's. */
   aheadMs = 0;
+  /** The explanations that the controller sends with a 404, by path. */
+  readonly refusals = new Map<string, string>();
   /** Responds to enrollment requests with an oversized body. */
   isOversized = false;
   /** Whether the agent may send short reports, which are not recorded. */
@@ -70,8 +72,12 @@ export class FakeController {
       request.on("end", () => {
         const file = this.files.get(request.url ?? "");
         if (file !== undefined) return response.end(file);
-        if (request.url !== "/agent/enrol") return response.writeHead(404).end();
-        const { status, body } = this.#enroll(Buffer.concat(chunks).toString("utf8"));
+        const isTrial = request.url === "/agent/enrol/check";
+        if (request.url !== "/agent/enrol" && !isTrial)
+          return response
+            .writeHead(404)
+            .end(JSON.stringify({ message: this.refusals.get(request.url ?? "") }));
+        const { status, body } = this.#enroll(Buffer.concat(chunks).toString("utf8"), isTrial);
         response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
       });
     });
@@ -152,7 +158,7 @@ export class FakeController {
     await new Promise((resolve) => this.#server.close(resolve));
   }
 
-  #enroll(text: string): { status: number; body: unknown } {
+  #enroll(text: string, isTrial: boolean): { status: number; body: unknown } {
     if (this.isOversized) return { status: 200, body: "x".repeat(1024 * 1024) };
     const request = parseEnrollRequest(text);
     const token = request.ok ? parseToken(request.value.token) : request;
@@ -162,7 +168,7 @@ export class FakeController {
         status: 409,
         body: { refusal: { message: "The token was already used", cure: "Create a new one." } },
       };
-    this.tokens.delete(token.value.secret);
+    if (!isTrial) this.tokens.delete(token.value.secret);
     this.node = { name, request: request.value };
     const keyId = keyFingerprint(this.signingKey);
     return { status: 200, body: { node: name, controllerKey: publicKeyText(this.signingKey), keyId } };

@@ -139,7 +139,11 @@ export class FakeAgent {
   }
 
   /** Returns the HTTP status and body. On success, this agent becomes the token's node. */
-  async enrol(token: string, name?: string): Promise<{ status: number; body: string }> {
+  async enrol(
+    token: string,
+    name?: string,
+    path = "/agent/enrol",
+  ): Promise<{ status: number; body: string }> {
     const request = {
       token,
       name,
@@ -147,7 +151,7 @@ export class FakeAgent {
       signingKey: publicKeyText(this.signingKey),
       sealingKey: publicKeyText(this.sealingKey),
     };
-    const { status, body } = await this.post(`${this.baseUrl}/agent/enrol`, JSON.stringify(request));
+    const { status, body } = await this.post(`${this.baseUrl}${path}`, JSON.stringify(request));
     const answer = parseEnrollResponse(body);
     if (status === 200 && answer.ok) this.#trust(answer.value);
     return { status, body };

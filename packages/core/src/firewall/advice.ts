@@ -1,5 +1,5 @@
 /** Messages for the admin about a firewall that blocks required ports. */
-import type { Firewall } from "./firewall.ts";
+import { commandsFor, type Firewall } from "./firewall.ts";
 import { formatRequiredPorts, type RequiredPorts, requiredPorts, type Tier, tierNames } from "./ports.ts";
 
 /** `tcpPorts` are those that the machine's policy needs in addition to the tier's. */
@@ -21,7 +21,7 @@ export function adviceLines(
   const parts = tiers.flatMap((tier) => {
     const closed = blockedPorts(firewall, tier, tcpPorts);
     if (closed.length === 0) return [];
-    const commands = firewall.commandsFor(closed).map((command) => `  ${command}`);
+    const commands = commandsFor(firewall, closed).map((command) => `  ${command}`);
     return [`For a ${tierNames[tier]}, open ${listText(closed)}:`, ...commands];
   });
   if (parts.length === 0) return [];
@@ -37,7 +37,7 @@ export function blockedPortsWarning(
 ): string | null {
   const closed = blockedPorts(firewall, tier, tcpPorts);
   if (closed.length === 0) return null;
-  const commands = firewall.commandsFor(closed).join(" && ");
+  const commands = commandsFor(firewall, closed).join(" && ");
   return `This machine's firewall, ${firewall.name}, blocks ${listText(closed)}, which a ${tierNames[tier]} needs. Run as root: ${commands}`;
 }
 

@@ -4,9 +4,10 @@ import { describe, expect, test } from "vitest";
 import {
   adviceLines,
   blockedPorts,
+  commandsFor,
   type Firewall,
   readFirewalld,
-  readNftables,
+  readRuleset,
   readUfw,
   servicesIn,
 } from "./index.ts";
@@ -30,16 +31,15 @@ describe("firewalld", () => {
       block.replace(new RegExp(`^ {2}${field}:.*`, "m"), `  ${field}: ${value}`),
     );
 
-  test("a default install blocks everything, and two commands and a reload open the ports", () => {
+  test("a default install blocks everything, and two commands open the ports without a reload", () => {
     expect(servicesIn(place)).toEqual(["dhcpv6-client", "ssh"]);
     const firewall = read(zones, ["ssh\n  ports: 22/tcp\n  protocols: \n"]);
     expect(closed(firewall)).toEqual(all);
     expect(adviceLines(firewall, ["wlbs"])).toEqual([
       "This machine's firewall, firewalld (zone public), blocks ports that Bulkhead needs. Run as root:",
       "For a front-tier host, open UDP 2504-2505 and IGMP:",
-      "  firewall-cmd --permanent --zone=public --add-port=2504-2505/udp",
-      "  firewall-cmd --permanent --zone=public --add-protocol=igmp",
-      "  firewall-cmd --reload",
+      "  firewall-cmd --zone=public --add-port=2504-2505/udp --add-protocol=igmp",
+      "  firewall-cmd --permanent --zone=public --add-port=2504-2505/udp --add-protocol=igmp",
     ]);
   });
 
@@ -131,6 +131,8 @@ describe("ufw", () => {
 });
 
 describe("nftables", () => {
+  const readNftables = (ruleset: string, file: { path: string; text: string } | null) =>
+    readRuleset({ nft: { ruleset, sets: [] }, nftablesFile: file ? { ...file, included: [] } : undefined });
   const match = (left: unknown, right: unknown, op = "==") => ({ match: { op, left, right } });
   const port = (protocol: string) => ({ payload: { protocol, field: "dport" } });
   const state = { ct: { key: "state" } };
@@ -171,12 +173,12 @@ describe("nftables", () => {
     const configuration = { path: "/etc/nftables.conf", text: "flush ruleset\n\ntable inet filter {\n" };
     const firewall = read([], configuration);
     expect(closed(firewall)).toEqual(all);
-    expect(firewall?.commandsFor([{ protocol: "udp", first: 2504, last: 2505 }])).toEqual([
+    expect(commandsFor(firewall!, [{ protocol: "udp", first: 2504, last: 2505 }])).toEqual([
       "nft insert rule inet filter input udp dport 2504-2505 accept",
       "printf '%s\\n' '' 'insert rule inet filter input udp dport 2504-2505 accept' >>/etc/nftables.conf",
     ]);
     const elsewhere = read([], { ...configuration, text: "table inet other {\n" });
-    expect(elsewhere?.commandsFor([{ protocol: "igmp", first: 0, last: 0 }])).toEqual([
+    expect(commandsFor(elsewhere!, [{ protocol: "igmp", first: 0, last: 0 }])).toEqual([
       "nft insert rule inet filter input ip protocol igmp accept",
       expect.stringMatching(/^# /),
     ]);
@@ -195,7 +197,7 @@ describe("nftables", () => {
       ],
       [],
     ],
-    ["a named set", [[match(port("udp"), "@open"), accept]], ["igmp", "tcp 5403"]],
+    ["a named set whose elements are unknown", [[match(port("udp"), "@open"), accept]], ["igmp", "tcp 5403"]],
     [
       "protocols",
       [[match({ meta: { key: "l4proto" } }, { set: ["icmp", "igmp"] }), accept]],
@@ -220,6 +222,11 @@ describe("nftables", () => {
       ],
       ["udp 2504", "igmp", "udp 5405"],
     ],
+    [
+      "a protocol's number",
+      [[match({ meta: { key: "l4proto" } }, 2), accept]],
+      ["udp 2504", "udp 5405", "tcp 5403"],
+    ],
     ["a reject rule first", [[{ reject: null }], [accept]], all],
     ["a negated match", [[match(port("udp"), 2505, "!="), accept]], ["udp 2504", "igmp", "tcp 5403"]],
   ])("evaluates %s", (_, rules, rest) => {
@@ -231,7 +238,7 @@ describe("nftables", () => {
     expect(readNftables('{"nftables": []}', null)).toBeNull();
     expect(readNftables(ruleset([], { table: "firewalld" }), null)).toBeNull();
     const iptables = readNftables(ruleset([], { family: "ip", chain: "INPUT" }), null);
-    expect(iptables?.commandsFor([{ protocol: "udp", first: 2504, last: 2505 }])[0]).toBe(
+    expect(commandsFor(iptables!, [{ protocol: "udp", first: 2504, last: 2505 }])[0]).toBe(
       "iptables -I INPUT -p udp --dport 2504:2505 -j ACCEPT",
     );
   });

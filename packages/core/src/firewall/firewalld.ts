@@ -29,10 +29,11 @@ export function readFirewalld({ zones, services, ...place }: FirewalldOutput): F
   return {
     name: `firewalld (zone ${zone})`,
     isOpen: (opening) => isAccepting || open.some((part) => zoneAllows(part, opening)),
-    commandsFor: (closed) => [
-      ...closed.map((opening) => `firewall-cmd --permanent --zone=${zone} ${addOption(opening)}`),
-      "firewall-cmd --reload",
-    ],
+    changesFor(closed) {
+      // A reload would drop the rules that exist only at run time, such as Podman's.
+      const options = `--zone=${zone} ${closed.map(addOption).join(" ")}`;
+      return { now: [`firewall-cmd ${options}`], boot: [{ command: `firewall-cmd --permanent ${options}` }] };
+    },
   };
 }
 

@@ -2,6 +2,7 @@
 export * from "./advice.ts";
 export * from "./firewall.ts";
 export * from "./firewalld.ts";
-export * from "./nftables.ts";
+export { setsToList } from "./nftables.ts";
 export * from "./ports.ts";
+export * from "./ruleset.ts";
 export * from "./ufw.ts";

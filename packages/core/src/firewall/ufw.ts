@@ -16,12 +16,15 @@ export function readUfw(text: string): Firewall | null {
   return {
     name: "ufw",
     isOpen: (opening) => portsOf(opening).every((port) => isAllowed(rules, port) ?? allowsByDefault),
-    commandsFor: (closed) =>
-      closed.map((opening) =>
+    changesFor: (closed) => ({
+      // These commands also store the rules.
+      boot: [],
+      now: closed.map((opening) =>
         opening.protocol === "igmp"
           ? "ufw allow proto igmp from any"
           : `ufw allow ${portsText(opening, ":")}/${opening.protocol}`,
       ),
+    }),
   };
 }
 

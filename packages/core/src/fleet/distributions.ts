@@ -30,6 +30,8 @@ export interface Distribution {
   installUnattended: string;
   /** Space-separated package names. */
   packages: Readonly<Record<Requirement, string>>;
+  /** The agents of Bulkhead's fencing forms that no package of the distribution has. */
+  lacksFenceAgents: readonly string[];
   /** The systemd units whose names vary by distribution. */
   units: { chrony: string; samba: string };
   /** The options file of the corosync-qnetd unit. */
@@ -70,6 +72,7 @@ const debian: Distribution = {
     nftables: "nftables",
     postgresql: "postgresql",
   },
+  lacksFenceAgents: [],
   units: { chrony: "chrony", samba: "smbd" },
   qnetdOptions: "/etc/default/corosync-qnetd",
   sbdOptions: "/etc/default/sbd",
@@ -77,25 +80,45 @@ const debian: Distribution = {
 };
 
 /** From Debian 13, all fence agents together take more than 1 GB. */
+const singleFenceAgents = "fence-agents-ipmilan fence-agents-pve fence-agents-vmware-rest fence-agents-virsh";
 const newerDebian: Distribution = {
   ...debian,
   packages: {
     ...debian.packages,
-    fencing:
-      "sbd fence-agents-ipmilan fence-agents-pve fence-agents-vmware-rest fence-agents-virsh ipmitool openssh-client",
+    fencing: debian.packages.fencing.replace("fence-agents", singleFenceAgents),
   },
 };
 
 /** Ubuntu splits the resource agents: Filesystem and exportfs are in the second package. */
 const ubuntuAgents = "resource-agents-base resource-agents-extra";
+/** Ubuntu 24.10 dropped the package that has both. */
+const ubuntuFenceAgents = "fence-agents-base fence-agents-extra";
 const ubuntu: Distribution = {
   ...debian,
   packages: {
     ...debian.packages,
     pair: debian.packages.pair.replace("resource-agents", ubuntuAgents),
     resourceAgents: ubuntuAgents,
+    fenceAgents: ubuntuFenceAgents,
+    fencing: debian.packages.fencing.replace("fence-agents", ubuntuFenceAgents),
   },
 };
+
+/** The ways in which Debian and its derivatives package the same programs. */
+const packagings = [
+  [singleFenceAgents, ubuntuFenceAgents, "fence-agents"],
+  [ubuntuAgents, "resource-agents"],
+];
+
+/** Replaces the names that the machine doesn't offer, if it has the same programs under others. */
+export function offeredPackages(names: string, offered: readonly string[]): string {
+  const isOffered = (form: string): boolean => form.split(" ").every((name) => offered.includes(name));
+  return packagings.reduce((text, forms) => {
+    const listed = forms.find((form) => ` ${text} `.includes(` ${form} `));
+    if (listed === undefined || isOffered(listed)) return text;
+    return text.replace(listed, forms.find(isOffered) ?? listed);
+  }, names);
+}
 
 /**
  * The IDs of the High Availability repository, which is disabled by default. A wider pattern would select its variants for other
@@ -148,13 +171,14 @@ const redhat: Distribution = {
     pair: "pacemaker pacemaker-cli corosync corosync-qdevice resource-agents nftables nss-tools openssl",
     witness: "corosync-qnetd nss-tools openssl",
     resourceAgents: "resource-agents",
-    fenceAgents: "fence-agents-all",
+    fenceAgents: "fence-agents-all fence-agents-virsh",
     fencing: "sbd fence-agents-ipmilan fence-agents-vmware-rest fence-agents-virsh ipmitool",
     ethtool: "ethtool",
     nftables: "nftables",
     // The second has pg_waldump.
     postgresql: "postgresql-server postgresql-contrib",
   },
+  lacksFenceAgents: ["fence_pve"],
   units: { chrony: "chronyd", samba: "smb" },
   qnetdOptions: "/etc/sysconfig/corosync-qnetd",
   sbdOptions: "/etc/sysconfig/sbd",
@@ -166,6 +190,7 @@ const suse: Distribution = {
   family: "suse",
   install: `sh -c 'new=${missingRpms}; [ -z "$new" ] || zypper ${zypperInstall} $new' -`,
   installUnattended: unattendedZypper,
+  lacksFenceAgents: [],
   packages: {
     ...redhat.packages,
     pair: "pacemaker pacemaker-cli corosync corosync-qdevice resource-agents nftables mozilla-nss-tools openssl",

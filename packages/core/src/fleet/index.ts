@@ -37,6 +37,7 @@ export * from "./text/control-characters.ts";
 export * from "./text/duration.ts";
 export * from "./text/error-text.ts";
 export * from "./text/file-text.ts";
+export * from "./text/fixed-language.ts";
 export * from "./text/line-diff.ts";
 export * from "./text/line-merge.ts";
 export * from "./text/log-line.ts";

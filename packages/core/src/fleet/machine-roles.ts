@@ -24,3 +24,7 @@ export const machineRoles: Record<MachineRole, RoleNeeds> = {
   pair: { title: "pair node with fencing", service: "mscs", packages: ["pair", "fencing"], tcpPorts: [] },
   witness: { title: "witness", service: "witness", packages: ["witness"], tcpPorts: [termPort] },
 };
+
+/** For a machine that has no service yet. */
+export const preparedText = (role: MachineRole): string =>
+  `as a ${machineRoles[role].title}. To change that, run "bulkhead-agent prepare ROLE" on the machine. The roles are ${machineRoleNames.join(", ")}.`;

@@ -2,7 +2,9 @@
  * Runs a long-lived Pacemaker tool that prints on every change, and uses its output only as a change signal.
  * The tool is restarted if it exits. Until then, the listener has to poll.
  */
+
 import { spawn } from "node:child_process";
+import { fixedLanguage } from "@bulkhead/core/fleet";
 import { searchPath } from "../machine/execute.ts";
 
 /** Delay before restarting the tool, which exits while Pacemaker is down or starting. */
@@ -47,7 +49,7 @@ export function subscribe({ command, onChange, after }: SubscribeOptions): Subsc
   function begin(): void {
     if (isStopped) return;
     const child = spawn("setpriv", ["--pdeathsig", "KILL", "stdbuf", "-oL", ...command], {
-      env: { PATH: searchPath.join(":"), LC_ALL: "C" },
+      env: { PATH: searchPath.join(":"), ...fixedLanguage },
       stdio: ["pipe", "pipe", "ignore"],
     });
     let hasEnded = false;

@@ -2,9 +2,11 @@
  * Runs external programs without a shell, with a fixed PATH and locale, and with limits on time and output.
  * XML is always passed on stdin, never in arguments.
  */
+
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import type { Readable, Writable } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { fixedLanguage } from "@bulkhead/core/fleet";
 import { MissingToolError, PacemakerError } from "../errors.ts";
 
 export interface Execution {
@@ -42,7 +44,7 @@ export const searchPath: readonly string[] = [
   "/sbin",
   "/bin",
 ];
-const environment = { PATH: searchPath.join(":"), LC_ALL: "C" };
+const environment = { PATH: searchPath.join(":"), ...fixedLanguage };
 
 let turn: Promise<void> = Promise.resolve();
 

@@ -2,14 +2,14 @@
 
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
-import { canonicalAddress } from "@bulkhead/core/fleet";
+import { canonicalAddress, fixedLanguage } from "@bulkhead/core/fleet";
 import type { Listener } from "@bulkhead/core/probes";
 
 type RunSs = (args: string[]) => Promise<{ stdout: string; stderr: string }>;
 
 const runSs: RunSs = (args) =>
   promisify(execFile)("ss", args, {
-    env: { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C" },
+    env: { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", ...fixedLanguage },
     timeout: 10_000,
     maxBuffer: 2 ** 28,
   });

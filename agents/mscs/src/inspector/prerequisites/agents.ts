@@ -1,4 +1,6 @@
 /** Checks that the resource and fence agents of a policy are installed. */
+
+import { basename } from "node:path";
 import {
   compileCib,
   fenceDevicesOf,
@@ -7,6 +9,7 @@ import {
   type MscsPolicy,
   primitivesOf,
 } from "@bulkhead/core/mscs";
+import { thisDistribution } from "@bulkhead/pacemaker";
 import { installHint, type Machine } from "../machine.ts";
 
 const ocfDirectory = "/usr/lib/ocf/resource.d";
@@ -30,7 +33,9 @@ export async function missingAgents(
     missingItems.push({
       group: null,
       text: `The fence agent ${agent} is not installed on this node`,
-      fix: `Run: ${installHint("fenceAgents")}; or correct fencing.agent in the fleet file`,
+      fix: thisDistribution().lacksFenceAgents.includes(basename(agent))
+        ? "This system has no package with that agent. Build it from the fence-agents project, or choose another fencing.agent in the fleet file"
+        : `Run: ${installHint("fenceAgents")}; or correct fencing.agent in the fleet file`,
     });
   return missingItems;
 }

@@ -38,14 +38,18 @@ export function registerAgent(app: FastifyInstance, options: AgentRouteOptions):
     // The protocol's parser reads the raw body, so that limits and errors are the same on every transport.
     scope.removeAllContentTypeParsers();
     scope.addContentTypeParser("*", { parseAs: "string" }, (_request, body, done) => done(null, body));
-    scope.post("/agent/enrol", { bodyLimit: enrolBodyMax }, async (request, reply) => {
-      const outcome = await enroll(
-        typeof request.body === "string" ? request.body : "",
-        peerAddress(request),
-        options.enroller,
-      );
-      return reply.code(outcome.status).send(outcome.body);
-    });
+    for (const [path, isTrial] of [
+      ["/agent/enrol", false],
+      ["/agent/enrol/check", true],
+    ] as const)
+      scope.post(path, { bodyLimit: enrolBodyMax }, async (request, reply) => {
+        const outcome = await enroll(
+          typeof request.body === "string" ? request.body : "",
+          { from: peerAddress(request), isTrial },
+          options.enroller,
+        );
+        return reply.code(outcome.status).send(outcome.body);
+      });
   });
 }
 
@@ -93,7 +97,7 @@ async function runtime(
     return refuseRequest(
       reply,
       404,
-      `This controller has no Node.js for ${arch}. Install Node.js 22.18 or newer on the machine.`,
+      `This controller has no Node.js for ${arch}. Install Node.js 22.18 or newer on the machine, and run the install command again. For example, as root: curl -fsSL https://nodejs.org/dist/${process.version}/node-${process.version}-linux-${arch}.tar.gz | tar -xz -C /usr/local --strip-components=1 --no-same-owner --wildcards '*/bin/node'`,
     );
   }
   if (wantsDigest) return reply.type("text/plain").send(`${packed.sha256}\n`);

@@ -1,4 +1,4 @@
-/** `POST /agent/enrol` enrolls a machine as a node with an enrollment token. */
+/** `POST /agent/enrol` enrolls a machine as a node with an enrollment token. `/agent/enrol/check` only tries that. */
 import type { KeyObject } from "node:crypto";
 import { type Refusal, refusalLine } from "@bulkhead/core/fleet";
 import { type Db, RefusedByDatabase, sha256 } from "@bulkhead/db";
@@ -24,11 +24,25 @@ export interface Enroller {
   clock: Clock;
   /** Whether the node's current machine is online. */
   isReporting(node: string): boolean;
+  hasService(node: string): boolean;
   /** Called after a node enrolls, so that its previous identity is no longer accepted. */
   onEnrolled(node: string): Promise<void>;
 }
 
-export async function enroll(text: string, from: string, enroller: Enroller): Promise<EnrollOutcome> {
+export interface EnrollOrigin {
+  from: string;
+  /** Answers like an enrollment, but leaves the token and the nodes as they are. */
+  isTrial: boolean;
+}
+
+/** Rolls a successful trial back. */
+class TrialEnd extends Error {}
+
+export async function enroll(
+  text: string,
+  { from, isTrial }: EnrollOrigin,
+  enroller: Enroller,
+): Promise<EnrollOutcome> {
   const request = parseEnrollRequest(text);
   if (!request.ok) return malformed(request.problem);
   const token = parseToken(request.value.token);
@@ -38,23 +52,28 @@ export async function enroll(text: string, from: string, enroller: Enroller): Pr
     readPublicKey(request.value.sealingKey, "x25519"),
   ];
   for (const key of keys) if (!key.ok) return malformed(key.problem);
-  const made = await makeNode(request.value, { secret: token.value.secret, from }, enroller);
+  const made = await makeNode(request.value, { secret: token.value.secret, from, isTrial }, enroller);
   if ("refusal" in made) {
     await auditRefused(made.refusal, { from, machineId: request.value.inventory.machineId }, enroller);
     return { status: 409, body: { message: refusalLine(made.refusal), refusal: made.refusal } };
   }
-  await enroller.onEnrolled(made.node);
+  if (!isTrial) await enroller.onEnrolled(made.node);
   const { signingKey } = enroller;
   return {
     status: 200,
-    body: { node: made.node, controllerKey: publicKeyText(signingKey), keyId: keyFingerprint(signingKey) },
+    body: {
+      node: made.node,
+      controllerKey: publicKeyText(signingKey),
+      keyId: keyFingerprint(signingKey),
+      ...(enroller.hasService(made.node) && { hasService: true }),
+    },
   };
 }
 
 /** A refusal rolls the transaction back and is audited separately. */
 async function makeNode(
   request: EnrollRequest,
-  origin: { secret: string; from: string },
+  origin: EnrollOrigin & { secret: string },
   { db, clock, isReporting }: Enroller,
 ): Promise<{ node: string } | { refusal: Refusal }> {
   const { inventory, signingKey, sealingKey } = request;
@@ -75,6 +94,7 @@ async function makeNode(
       });
       if ("refusal" in result) throw new RefusedByDatabase(result.refusal);
       const { name } = result.node;
+      if (origin.isTrial) throw new TrialEnd(name);
       tx.audit.append({
         at: now,
         actor: { kind: "node", id: name, name },
@@ -92,6 +112,7 @@ async function makeNode(
       return { node: name };
     });
   } catch (error) {
+    if (error instanceof TrialEnd) return { node: error.message };
     if (error instanceof RefusedByDatabase) return { refusal: error.refusal };
     throw error;
   }

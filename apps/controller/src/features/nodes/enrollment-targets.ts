@@ -1,6 +1,6 @@
 /** Decides what an enrollment token does: add a node, re-enroll the same machine, or replace it with another. */
 
-import { createRefusal, findName, type Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, findName, type Refusal, shellWord } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
 import type { NodeRow } from "@bulkhead/db";
 import type { FleetCache } from "../../base/fleet-cache.ts";
@@ -42,7 +42,7 @@ export function enrollmentTarget(name: string, sight: FleetState, isConfirmed = 
 }
 
 function sameMachineNote(name: string): string {
-  return `${name} is enrolled and online, so only the same machine can use this token, to enroll again. To replace the machine, run: bulkhead nodes replace ${name}`;
+  return `${name} is enrolled and online, so only the same machine can use this token, to enroll again. To replace the machine, run: bulkhead nodes replace ${shellWord(name)}`;
 }
 
 function replaceNote(row: NodeRow, sight: FleetState, isReporting: boolean): string {
@@ -69,7 +69,7 @@ export function unknownRefusal(name: string, { nodes }: FleetCache): Refusal {
   return createRefusal("B-unknown-node", [["node", name]], {
     message: `There is no enrolled node ${name}`,
     reason: "Only an enrolled node can be replaced.",
-    cure: `Enroll it as a new node with "bulkhead nodes token ${name}". Enrolled nodes: ${names || "none"}.`,
+    cure: `Enroll it as a new node with "bulkhead nodes token ${shellWord(name)}". Enrolled nodes: ${names || "none"}.`,
   });
 }
 

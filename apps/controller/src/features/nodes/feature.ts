@@ -87,6 +87,7 @@ function enrollerOf({ db, clock, secrets, fleetCache, live }: Base, hub: AgentHu
     clock,
     signingKey: secrets.signingKey,
     isReporting: (node) => hub.isOnline(node),
+    hasService: (node) => (fleetCache.policyOf(node)?.service ?? "none") !== "none",
     async onEnrolled(node) {
       await fleetCache.refreshNode(node);
       hub.drop(node, `${node} has enrolled again`);

@@ -192,6 +192,16 @@ describe("a token for several machines", () => {
     });
   });
 
+  it("can be tried without enrolling the machine or using it up", async () => {
+    const token = await create(1);
+    const trial = (name: string) => machine(name).enrol(token.token, undefined, "/agent/enrol/check");
+    expect((await trial("trial-1")).status).toBe(200);
+    expect(await statusOf(token)).toMatchObject({ state: "open", enrolled: [] });
+    expect((await run(["nodes"])).out).not.toContain("trial-1");
+    expect((await machine("trial-1").enrol(token.token)).status).toBe(200);
+    expect(ruleOf(await trial("trial-2"))).toBe("B-enrolment-token");
+  });
+
   it("never gives away a name, and is not used up by refusals", async () => {
     await story.joinAll();
     const token = await create(5);

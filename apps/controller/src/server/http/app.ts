@@ -97,7 +97,7 @@ function unauthenticatedKind(request: FastifyRequest): "setup" | "enrol" | null 
   if (request.method !== "POST") return null;
   // Decode as the router does, so that an escaped dot cannot bypass the limit.
   const path = decodedPath(request.url.split("?")[0] ?? "");
-  if (path === "/agent/enrol") return "enrol";
+  if (path === "/agent/enrol" || path === "/agent/enrol/check") return "enrol";
   if (path === `${jsonPrefix}/setup/complete`) return "setup";
   return path.startsWith("/trpc/") && path.includes("setup.complete") ? "setup" : null;
 }

@@ -1,0 +1,14 @@
+import { expect, it, onTestFinished, vi } from "vitest";
+import { runCommand } from "./run-command.ts";
+import { readLimited } from "./user-input.ts";
+
+it("stops reading an endless file", () => {
+  expect(() => readLimited("/dev/zero")).toThrow("Cannot read /dev/zero: it is larger than 1 MB.");
+  expect(readLimited("/dev/null")).toBe("");
+});
+
+it("runs a program in the fixed language, whatever the user's", async () => {
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv("LANGUAGE", "fr").stubEnv("LC_ALL", "fr_FR.UTF-8");
+  expect((await runCommand("printenv", ["LANGUAGE", "LC_ALL"])).stdout).toBe("C\nC\n");
+});
