@@ -8,7 +8,9 @@ import fs from "node:fs";
 import path from "node:path";
 import type { AppRouter } from "@bulkhead/api";
 import { installedVersion } from "@bulkhead/controller/paths";
+import { shellWord } from "@bulkhead/core/fleet";
 import { authStepRefusals } from "@bulkhead/core/people";
+import { readLimited } from "@bulkhead/runtime/user-input";
 import { createTRPCClient, httpBatchLink } from "@trpc/client";
 import superjson from "superjson";
 import { errorCode, Failure } from "./failure.ts";
@@ -142,13 +144,13 @@ function readToken({ tokenFile, data, url }: GlobalOptions): string {
   if (tokenFile === undefined && fromEnvironment) return fromEnvironment;
   if (tokenFile === undefined && url !== undefined) {
     throw new Failure(
-      `You are not signed in to ${url}. Run bulkhead login ${url}. For scripts, create an API token under Settings and pass it with --token-file FILE or BULKHEAD_TOKEN.`,
+      `You are not signed in to ${url}. Run bulkhead login ${shellWord(url)}. For scripts, create an API token under Settings and pass it with --token-file FILE or BULKHEAD_TOKEN.`,
       { exitCode: 2 },
     );
   }
   const file = tokenFile ?? path.join(data, "cli-token");
   try {
-    return fs.readFileSync(file, "utf8").trim();
+    return readLimited(file).trim();
   } catch (error) {
     throw new Failure(
       `Cannot read the token file ${file} (${errorCode(error)}). Run the command as the controller's user, or pass --token-file.`,

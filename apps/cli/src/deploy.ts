@@ -2,7 +2,8 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import type { DeploymentView, PlanView } from "@bulkhead/api";
-import { formatList } from "@bulkhead/core/fleet";
+import { formatList, shellWord } from "@bulkhead/core/fleet";
+import { shortHash } from "@bulkhead/core/format";
 import { type Command, Option } from "commander";
 import type { Api } from "./connect.ts";
 import { deploymentText } from "./deployment-text.ts";
@@ -93,6 +94,20 @@ function riskToConfirm({ report, takesBack, createdBy }: PlanView): string | nul
 
 /** Polls until the deployment finishes. The controller puts a deadline on every state, so this terminates. */
 export async function waitForDeployment(api: Api, deployment: DeploymentView): Promise<DeploymentView> {
+  const id = shortHash(deployment.id);
+  const leave = (): void => {
+    writeLine(
+      `\nThe deployment continues on the controller.\n  To see its state: bulkhead deployments show ${shellWord(id)}\n  To stop it: bulkhead deployments cancel ${shellWord(id)}`,
+      "stderr",
+    );
+    // With the listener gone, this ends the process as Ctrl-C usually does.
+    process.kill(process.pid, "SIGINT");
+  };
+  process.once("SIGINT", leave);
+  return await pollDeployment(api, deployment).finally(() => process.off("SIGINT", leave));
+}
+
+async function pollDeployment(api: Api, deployment: DeploymentView): Promise<DeploymentView> {
   let view = deployment;
   let shown: string | undefined;
   for (let lastResponseAt = Date.now(); view.state === "running"; ) {

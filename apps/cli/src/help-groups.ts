@@ -11,9 +11,9 @@ const groupsByParent = new Map<string, Groups>(
       "Change the fleet": "init plan apply export deployments history restore secrets import schema",
       "Machines and jobs": "nodes patch jobs",
       "Readiness and reports": "doctor drill availability audit support-bundle",
-      "Users and notifications": "login logout users credentials alerts",
+      "Users and notifications": "login logout whoami users credentials alerts",
       "Advanced control of one tier": "wlbs mscs",
-      Setup: "server controllers lab completion",
+      Setup: "server controllers lab completion version",
     },
     wlbs: {
       "Show a cluster": "query findings history",

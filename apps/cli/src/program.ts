@@ -1,6 +1,7 @@
 /** Registers all `bulkhead` commands and the global options. */
 
 import { productVersion } from "@bulkhead/controller/paths";
+import { refuseOptionsAsValues } from "@bulkhead/runtime/user-input";
 import { Command, Help, Option } from "commander";
 import { addAlerts } from "./commands/alerts.ts";
 import { addAudit } from "./commands/audit.ts";
@@ -11,6 +12,7 @@ import { addCredentials } from "./commands/credentials.ts";
 import { addDeployments } from "./commands/deployments.ts";
 import { addDoctor } from "./commands/doctor.ts";
 import { addDrill } from "./commands/drill.ts";
+import { addIdentity } from "./commands/identity.ts";
 import { addImport } from "./commands/import.ts";
 import { addIncidents } from "./commands/incidents.ts";
 import { addInit } from "./commands/init.ts";
@@ -66,6 +68,7 @@ export function buildProgram(session: Session, firstWord?: string): Command {
   let named: Command | undefined;
   for (const add of [
     addLogin,
+    addIdentity,
     addStatus,
     addShow,
     addMove,
@@ -112,6 +115,7 @@ export function buildProgram(session: Session, firstWord?: string): Command {
       else if (!passesArgumentsThrough(command)) command.addOption(option.hideHelp());
     }
   }
+  refuseOptionsAsValues(program);
   return program;
 }
 

@@ -2,6 +2,7 @@
 
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
+import { limitedStdin } from "@bulkhead/runtime/user-input";
 import { write, writeLine } from "./terminal.ts";
 
 /** Prompts go to stderr, so stdout can still be redirected to a file. */
@@ -33,7 +34,7 @@ export async function promptFor(...questions: Prompt[]): Promise<string[]> {
       done();
     },
   });
-  const lines = createInterface({ input: process.stdin, output, terminal: process.stdin.isTTY });
+  const lines = createInterface({ input: limitedStdin(), output, terminal: process.stdin.isTTY });
   const typed = lines[Symbol.asyncIterator]();
   const answers = [];
   for (const { question, isSecret = false } of questions) {

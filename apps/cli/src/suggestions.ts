@@ -1,6 +1,6 @@
 /** "Did you mean" hints for mistyped commands, options, choices and names. They are only shown, never run. */
 import { mscsVerbs, pairCommandSpec } from "@bulkhead/core/fields";
-import { closestNames, didYouMean, isSameName } from "@bulkhead/core/fleet";
+import { closestNames, didYouMean, isSameName, shellWord } from "@bulkhead/core/fleet";
 import { type FleetObject, fullName, kindLabels, resolveName } from "@bulkhead/core/names";
 import type { Command } from "commander";
 import { isPortTarget, objectsInScope } from "./fleet-names.ts";
@@ -45,13 +45,17 @@ const guessesByParent = new Map<string, Record<string, string>>(
       "status --watch": "top watch monitor",
       show: "describe get inspect info",
       move: "failover switchover",
+      "nodes add NODE": "add join scale",
+      "nodes token": "enroll",
+      "nodes replace NODE": "replace",
       "maintain NODE": "drain cordon",
       "maintain NODE --done": "undrain uncordon unmaintain",
       silence: "mute",
       "silence end NAME": "unsilence unmute",
     },
     nodes: {
-      token: "add enroll",
+      token: "enroll",
+      add: "join",
       revoke: "remove delete rm",
       "bulkhead maintain NODE": "drain cordon",
       "bulkhead maintain NODE --done": "undrain uncordon",
@@ -61,6 +65,7 @@ const guessesByParent = new Map<string, Record<string, string>>(
       "enable (for a port rule)": "undrain undisable",
       "bulkhead status --watch": "top watch",
       resume: "unsuspend unpause",
+      "bulkhead nodes add NODE": "add add-host join",
     },
     mscs: Object.fromEntries(
       mscsVerbs.map(pairCommandSpec).map(({ command, synonyms = [] }) => [command, synonyms.join(" ")]),
@@ -131,7 +136,7 @@ export async function nameHint(
 function otherKindText(object: FleetObject): string {
   const { kind, name, cluster } = object;
   const place = cluster === null || kind === "cluster" || kind === "pair" ? "" : ` in ${cluster}`;
-  return `${name} is a ${kindLabels[kind]}${place}. To see it, run: bulkhead show ${fullName(object)}`;
+  return `${name} is a ${kindLabels[kind]}${place}. To see it, run: bulkhead show ${shellWord(fullName(object))}`;
 }
 
 const partsOf = (name: string): string[] => name.split(/[:/]/);

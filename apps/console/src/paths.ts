@@ -51,6 +51,9 @@ export const wlbsFormPath = (
   name: string | null = null,
 ) => `/services/wlbs/edit?${new URLSearchParams({ what, cluster, ...(name === null ? {} : { name }) })}`;
 export const newServicePath = "/services/new";
+/** Adds an enrolled machine to a cluster. */
+export const addHostPath = (node: string, cluster: string): string =>
+  `${newServicePath}?${new URLSearchParams({ add: node, cluster })}`;
 /** Converts keepalived's configuration to a cluster in the draft. */
 export const importKeepalivedPath = "/services/wlbs/import";
 /** The page for an MSCS pair. */

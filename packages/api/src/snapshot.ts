@@ -2,7 +2,7 @@
  * The live state of the fleet, as returned by `fleet.snapshot` and in every message of the `fleet.live` subscription. Times are epoch
  * milliseconds.
  */
-import type { NodePlatform, Refusal, ValuesOf } from "@bulkhead/core/fleet";
+import type { MachineRole, NodePlatform, Refusal, ValuesOf } from "@bulkhead/core/fleet";
 import type { MaintenanceWindow } from "@bulkhead/core/incidents";
 import type {
   ClusterView,
@@ -44,6 +44,8 @@ export interface NodeSnapshot {
   addresses: { interface: string; address: string; prefixLength: number }[];
   generation: { desired: number; applied: number };
   lastRefusal: Refusal | null;
+  /** The role that the machine was last prepared for; absent if it was enrolled without one. */
+  preparedAs?: MachineRole;
   /** Present if installed updates are waiting for a reboot. `nodes.get` has the reason. */
   needsReboot?: true;
   /** Present if the machine has said that its agent was removed. */

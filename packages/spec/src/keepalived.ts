@@ -1,4 +1,5 @@
 /** Imports keepalived's configuration as a fleet file, written as a person would: without defaults, and with short comments. */
+import { shellWord } from "@bulkhead/core/fleet";
 import {
   type Conversion,
   convertKeepalived,
@@ -64,7 +65,7 @@ function fleetText(clusters: readonly ImportedCluster[]): string {
       (document.getIn(["wlbs", name, ...path], true) as Node)[place] = ` ${text}`;
     };
     comment(["mode"], "needs nothing from switches and routers");
-    comment(["replaces"], `the hosts wait for: bulkhead wlbs switch ${name}`);
+    comment(["replaces"], `the hosts wait for: bulkhead wlbs switch ${shellWord(name)}`);
     for (const host of hosts) if (host.todo !== null) comment(["hosts", host.name], `TODO: ${host.todo}`);
     const comments = new Set([""]);
     for (const rule of rules) {

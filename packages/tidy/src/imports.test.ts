@@ -53,6 +53,7 @@ const allowed: Record<string, readonly string[]> = {
     "core/secrets",
     "core/services",
     "core/history",
+    "runtime/user-input",
     // `bulkhead init` and `bulkhead import cib`, loaded when they are asked for.
     "core/draft",
     "core/proposal",
@@ -236,8 +237,8 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
     "schema.ts": ["evidence", "fleet", "wlbs", "mscs", "outside", "doctor", "pools", "proposal"],
     pools: ["fleet", "format", "mscs", "plan"],
     firewall: ["fleet"],
-    draft: ["fleet", "plan"],
-    proposal: ["draft", "fleet", "mscs", "plan", "secrets"],
+    draft: ["fleet", "plan", "wlbs"],
+    proposal: ["draft", "fleet", "mscs", "plan", "secrets", "wlbs"],
     doctor: [
       "probes",
       "fixes",

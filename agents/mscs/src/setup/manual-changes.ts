@@ -1,4 +1,5 @@
 /** Prevents a new policy from silently undoing an admin's manual changes to the CIB. */
+import { shellWord } from "@bulkhead/core/fleet";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { isSecretFact } from "@bulkhead/core/secrets";
 import {
@@ -30,7 +31,7 @@ export async function refuseToUndo(
   const { cluster } = policy;
   const more = undone.length > maxListedChanges ? `, and ${undone.length - maxListedChanges} more` : "";
   throw new Error(
-    `The Pacemaker configuration of ${cluster} was changed manually, and this policy would undo that: ${undone.slice(0, maxListedChanges).map(text).join("; ")}${more}. Import the changes (bulkhead mscs drift ${cluster} -o FILE) or revert them (bulkhead mscs revert ${cluster}), then apply again`,
+    `The Pacemaker configuration of ${cluster} was changed manually, and this policy would undo that: ${undone.slice(0, maxListedChanges).map(text).join("; ")}${more}. Import the changes (bulkhead mscs drift ${shellWord(cluster)} -o FILE) or revert them (bulkhead mscs revert ${shellWord(cluster)}), then apply again`,
   );
 }
 

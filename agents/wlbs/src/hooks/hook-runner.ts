@@ -3,6 +3,7 @@
  * status, so nothing that moves clients waits for it.
  */
 
+import { shellWord } from "@bulkhead/core/fleet";
 import type { Probe } from "@bulkhead/core/probes";
 import { literalsIn, resolveSecrets, secretMasker } from "@bulkhead/core/secrets";
 import {
@@ -211,7 +212,7 @@ export class HookRunner {
       kind: "hook-failed",
       severity: "warn",
       text: `Hook ${hook.command} of ${policy.cluster}/${rule.name} failed on ${node} in state ${state}: ${failure.text}.`,
-      cure: `Correct the hook, then run bulkhead wlbs reload ${policy.cluster}:${node}.`,
+      cure: `Correct the hook, then run bulkhead wlbs reload ${shellWord(policy.cluster)}:${shellWord(node)}.`,
       evidence: lines.slice(-3),
       since: clock.nowMs(),
     });

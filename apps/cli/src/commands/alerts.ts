@@ -1,8 +1,9 @@
 /** `bulkhead alerts`: manages and tests contact points. Options are generated from each kind's fields. */
-import fs from "node:fs";
+
 import type { ContactTest, ContactView } from "@bulkhead/api";
 import { type ContactField, type ContactKind, contactKinds, fieldsOf } from "@bulkhead/core/contacts";
-import { inSentence } from "@bulkhead/core/fleet";
+import { inSentence, shellWord } from "@bulkhead/core/fleet";
+import { readLimited } from "@bulkhead/runtime/user-input";
 import { type Command, Option } from "commander";
 import { print, table, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
@@ -48,7 +49,7 @@ function addKindCommands(alerts: Command, session: Session): void {
         const contact = await session.api().alerts.setContact.mutate({ name, kind, least, settings });
         print(session.json(), contact, () =>
           [
-            `${name} will be notified of incidents. To test it, run: bulkhead alerts test ${name}`,
+            `${name} will be notified of incidents. To test it, run: bulkhead alerts test ${shellWord(name)}`,
             ...warningLines(contact),
           ].join("\n"),
         );
@@ -78,7 +79,7 @@ function fieldOption({
 function readFieldValue({ name, isSecret, isLong }: ContactField, options: RawOptions): [string, string][] {
   const value = options[isSecret ? `${name}File` : name];
   if (typeof value !== "string") return [];
-  return [[name, isSecret || isLong ? fs.readFileSync(value, "utf8") : value]];
+  return [[name, isSecret || isLong ? readLimited(value) : value]];
 }
 
 function listText(contacts: readonly ContactView[]): string {

@@ -1,5 +1,5 @@
 /** `bulkhead audit targets`, `send-to` and `stop-sending`: audit log forwarding. */
-import fs from "node:fs";
+
 import type { AuditTargetView } from "@bulkhead/api";
 import {
   syslogSizeNote,
@@ -9,6 +9,7 @@ import {
   targetFormatText,
   targetTypes,
 } from "@bulkhead/core/audit";
+import { readLimited } from "@bulkhead/runtime/user-input";
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { Failure } from "../failure.ts";
 import { print, table, timeText } from "../output.ts";
@@ -49,7 +50,7 @@ export function addTargets(audit: Command, session: Session): void {
     .action(async (url: string, options: SendOptions) => {
       const { type, format, ca, authFile, bearerFile, after } = options;
       const [authority, token] = [ca, authFile ?? bearerFile].map((file) =>
-        file === undefined ? file : read(file),
+        file === undefined ? file : readLimited(file),
       );
       const target = {
         url,
@@ -90,10 +91,8 @@ interface SendOptions {
   after?: number;
 }
 
-const read = (file: string): string => fs.readFileSync(file, "utf8");
-
 function readClientCertificate({ cert, key }: SendOptions) {
-  if (typeof cert === "string") return { certificate: read(cert), key: read(key ?? cert) };
+  if (typeof cert === "string") return { certificate: readLimited(cert), key: readLimited(key ?? cert) };
   if (key !== undefined) throw new Failure("--key requires --cert.", { exitCode: 2 });
   return cert === false ? null : undefined;
 }

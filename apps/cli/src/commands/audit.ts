@@ -14,6 +14,7 @@ import {
   readAuditFilter,
   shortenIds,
 } from "@bulkhead/core/audit";
+import { shellWord } from "@bulkhead/core/fleet";
 import { type Command, Option } from "commander";
 import { Failure } from "../failure.ts";
 import { parseLimit } from "../option-values.ts";
@@ -108,7 +109,7 @@ async function exportLog(session: Session, options: ExportOptions): Promise<void
   print(
     session.json(),
     { file: output, format },
-    () => `Exported to ${output}. To verify it, run: bulkhead audit verify ${output}`,
+    () => `Exported to ${output}. To verify it, run: bulkhead audit verify ${shellWord(output)}`,
   );
 }
 

@@ -1,4 +1,5 @@
 /** `bulkhead init`: asks for services, proposes their fleet file, and applies it. */
+import { shellWord } from "@bulkhead/core/fleet";
 import type { Command } from "commander";
 import { deployPlan } from "../deploy.ts";
 import { Failure } from "../failure.ts";
@@ -25,33 +26,36 @@ async function init(session: Session, dialog: Dialog, dryRun: boolean): Promise<
   if (dryRun) {
     for (const { name, cluster } of secrets)
       dialog.say(
-        `Before you apply it, store the password: bulkhead secrets set ${name} --cluster ${cluster}`,
+        `Before you apply it, store the password: bulkhead secrets set ${shellWord(name)} --cluster ${shellWord(cluster)}`,
       );
     return writeFileContent(yaml);
   }
   const stored = secrets.length > 0 ? await api.secrets.list.query() : [];
-  // A plan needs its secrets.
-  for (const secret of secrets) await api.secrets.set.mutate(secret);
-  const decline = async (): Promise<never> => {
-    const replaced = secrets.filter(({ name, cluster }) =>
-      stored.some((old) => old.name === name && old.cluster === cluster),
-    );
-    for (const { name, cluster } of secrets.filter((one) => !replaced.includes(one)))
-      await api.secrets.remove.mutate({ name, cluster });
-    throw new Failure(
-      ["Nothing was applied.", ...replaced.map(({ name }) => `The secret ${name} keeps its new value.`)].join(
-        " ",
-      ),
-    );
-  };
-  const plan = await api.plans.create.mutate({ yaml, base: current.planHash, brief: true });
+  const replaced = secrets.filter(({ name, cluster }) =>
+    stored.some((old) => old.name === name && old.cluster === cluster),
+  );
+  let isConfirmed = false;
   const confirm = async (): Promise<void> => {
     // The input may end here too.
-    if (!(await dialog.confirm("Apply this plan?", false).catch(() => false))) await decline();
+    isConfirmed = await dialog.confirm("Apply this plan?", false).catch(() => false);
+    if (!isConfirmed) throw new Failure("Nothing was applied.");
     dialog.close();
     writeLine("Deploying, and waiting until the services work.", "stderr");
   };
-  await deployPlan(session, plan, { wait: true, yes: true, rollback: true, override: [], confirm });
+  try {
+    // A plan needs its secrets.
+    for (const secret of secrets) await api.secrets.set.mutate(secret);
+    const plan = await api.plans.create.mutate({ yaml, base: current.planHash, brief: true });
+    await deployPlan(session, plan, { wait: true, yes: true, rollback: true, override: [], confirm });
+  } finally {
+    if (!isConfirmed) {
+      const added = secrets.filter((one) => !replaced.includes(one));
+      await Promise.allSettled(
+        added.map(({ name, cluster }) => api.secrets.remove.mutate({ name, cluster })),
+      );
+      for (const { name } of replaced) dialog.say(`The secret ${name} keeps its new value.`);
+    }
+  }
   if (!process.exitCode)
     writeLine(
       "Next: bulkhead status shows the services, bulkhead doctor their risks, and bulkhead export the fleet file.",

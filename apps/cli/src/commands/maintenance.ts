@@ -1,4 +1,5 @@
 /** `bulkhead silence`: maintenance windows, during which problems don't open incidents. */
+import { shellWord } from "@bulkhead/core/fleet";
 import { type MaintenanceWindow, parseWindowDuration, windowDurationHint } from "@bulkhead/core/incidents";
 import { type Command, InvalidArgumentError } from "commander";
 import { Failure } from "../failure.ts";
@@ -72,7 +73,7 @@ async function begin(
   print(session.json(), await session.api().work.begin.mutate({ name, reason, forMs }), startedText);
 }
 
-const example = (name = "NAME"): string => `bulkhead silence ${name} --for 2h --reason "new disk"`;
+const example = (name = "NAME"): string => `bulkhead silence ${shellWord(name)} --for 2h --reason "new disk"`;
 
 function durationOption(text: string): number {
   const ms = parseWindowDuration(text);
@@ -81,7 +82,7 @@ function durationOption(text: string): number {
 }
 
 function startedText({ name, until }: MaintenanceWindow): string {
-  return `Alerts for ${name} are silenced until ${timeText(until)}. To finish early, run: bulkhead silence end ${name}`;
+  return `Alerts for ${name} are silenced until ${timeText(until)}. To finish early, run: bulkhead silence end ${shellWord(name)}`;
 }
 
 function listText(windows: readonly MaintenanceWindow[]): string {

@@ -1,4 +1,5 @@
 /** `bulkhead move`: `mscs move` without the tier's name. */
+import { shellWord } from "@bulkhead/core/fleet";
 import { fullName, isNode, nodeKinds, placeKinds, resolveName } from "@bulkhead/core/names";
 import type { Command } from "commander";
 import { Failure } from "../failure.ts";
@@ -25,7 +26,9 @@ async function requireGroup(session: Session, name: string): Promise<void> {
     throw new Failure(message, { exitCode: 2, wantsHint: false });
   };
   if (isNode(found))
-    refuse(`${found.name} is a node. To move all its services off it, run: bulkhead maintain ${found.name}`);
+    refuse(
+      `${found.name} is a node. To move all its services off it, run: bulkhead maintain ${shellWord(found.name)}`,
+    );
   if (found.kind === "cluster" || found.kind === "rule")
     refuse(
       `${fullName(found)} cannot be moved: it runs on the hosts of a front cluster, which share its clients. To move the clients off one host, run: bulkhead maintain NODE`,

@@ -3,6 +3,7 @@
 import type { FleetSnapshot, NodeDetails, NodeUsage } from "@bulkhead/api";
 import { type MachineState, machineState, rebootCondition } from "@bulkhead/api/conditions";
 import { type UsageTerm, usageReading, whyNoUsage } from "@bulkhead/api/usage-text";
+import { preparedText, shellWord } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
 import { type Incident, incidentsOfNode, titleOf } from "@bulkhead/core/incidents";
 import type { Command } from "commander";
@@ -63,7 +64,7 @@ function nodeText(node: NodeDetails, { usage, incidents, fleet }: Surroundings):
     table(["interface", "addresses"], addresses),
     problemsText(node.problems, Date.now(), fleet?.services) || "No problems found.",
     ...(history.length > 0 ? [table(["started", "incident", "summary"], history)] : []),
-    `For commands and other events, run: bulkhead audit list --object ${node.name}`,
+    `For commands and other events, run: bulkhead audit list --object ${shellWord(node.name)}`,
   ].join("\n\n");
 }
 
@@ -78,7 +79,7 @@ function usageFacts(usage: NodeUsage): Record<string, string> {
 }
 
 function factLines(node: NodeDetails, usage: NodeUsage, state: MachineState | null): string[] {
-  const { role, cluster, online, bootedAt, agent, logsRefusal } = node;
+  const { role, cluster, online, bootedAt, agent, logsRefusal, preparedAs } = node;
   const reboot = rebootCondition(node.reboot);
   const uptime =
     bootedAt !== null && online && `${duration(Date.now() - bootedAt)}, since ${timeText(bootedAt)}`;
@@ -86,6 +87,7 @@ function factLines(node: NodeDetails, usage: NodeUsage, state: MachineState | nu
     node: node.name,
     ...(state && { state: [state.word.toLowerCase(), state.why].filter(Boolean).join(". ") }),
     role: role ? `${roleTitles[role]} in ${cluster}` : "none",
+    ...(role === null && preparedAs && { prepared: preparedText(preparedAs) }),
     link: online ? "online" : `offline, last seen ${ago(node.lastSeenAt)}; the facts below are from then`,
     "host name": node.hostname,
     system: node.system,

@@ -1,9 +1,12 @@
 /** `bulkhead nodes token` and `replace`: create enrollment tokens. */
+
 import type { NewToken } from "@bulkhead/api";
-import { type MachineRole, machineRoleNames } from "@bulkhead/core/fleet";
+import { type MachineRole, machineRoleNames, shellWord } from "@bulkhead/core/fleet";
 import { plural } from "@bulkhead/core/format";
-import { type Command, InvalidArgumentError } from "commander";
+import { type Command, InvalidArgumentError, Option } from "commander";
+import type { Api } from "../connect.ts";
 import { Failure } from "../failure.ts";
+import { isListWord } from "../fleet-names.ts";
 import { countParser } from "../option-values.ts";
 import { print } from "../output.ts";
 import type { Session } from "../session.ts";
@@ -24,14 +27,51 @@ const parseMachines = countParser(Infinity, "a number of machines, such as 5");
 
 const naming = `Each node is named after its machine's short host name. For another name, use "sudo BULKHEAD_NAME=NAME sh".`;
 
+const roleNamed = (word: string): MachineRole | undefined =>
+  machineRoleNames.find((role) => role === word.toLowerCase());
+
 function parseRoles(text: string, earlier: RoleCount[] = []): RoleCount[] {
   const roles = text.split(",").map((part) => {
-    const [name = "", count] = part.split("=").map((word) => word.trim());
-    const role = machineRoleNames.find((each) => each === name.toLowerCase());
+    if (part.trim() === "")
+      throw new InvalidArgumentError(
+        "A comma must be followed by a role, without a space: front=2,postgresql=2,witness",
+      );
+    const [name = "", ...count] = part.split("=").map((word) => word.trim());
+    const role = roleNamed(name);
     if (!role) throw new InvalidArgumentError(`The roles are ${machineRoleNames.join(", ")}.`);
-    return { role, ...(count !== undefined && { machines: parseMachines(count) }) };
+    return { role, ...(count.length > 0 && { machines: parseMachines(count.join("=")) }) };
   });
   return [...earlier, ...roles];
+}
+
+/** Refuses a word that would otherwise become the name of a new node. */
+function checkName(name: string, roles: readonly RoleCount[]): void {
+  const usage = { exitCode: 2, wantsHint: false } as const;
+  if (isListWord(name)) throw new Failure("To list the enrollment tokens, run: bulkhead credentials", usage);
+  const isAfterRole = process.argv[process.argv.lastIndexOf(name) - 2] === "--role";
+  const role = roleNamed(name.replace(/[=,].*/, ""));
+  if (isAfterRole && role && role !== roles.at(-1)?.role)
+    throw new Failure(
+      "Separate the roles with commas, not spaces. If that word is the node's name, put it before --role.",
+      usage,
+    );
+}
+
+/** If one token is refused, the earlier ones are revoked, because nobody has seen them. */
+async function createRoleTokens(
+  api: Api,
+  roles: readonly RoleCount[],
+  ttlMinutes: number,
+): Promise<(NewToken & Required<RoleCount>)[]> {
+  const tokens = [];
+  try {
+    for (const order of roles.map((each) => ({ machines: 1, ...each })))
+      tokens.push({ ...order, ...(await api.nodes.createToken.mutate({ ...order, ttlMinutes })) });
+    return tokens;
+  } catch (error) {
+    await Promise.allSettled(tokens.map(({ id }) => api.credentials.revoke.mutate({ id })));
+    throw error;
+  }
 }
 
 export function addTokens(nodes: Command, session: Session): void {
@@ -51,15 +91,13 @@ export function addTokens(nodes: Command, session: Session): void {
     )
     .option("--ttl-minutes <n>", "minutes until the token expires", parseMinutes, 60)
     .action(async (name: string | undefined, { machines, ttlMinutes, role: roles = [] }: TokenOptions) => {
-      if (name === undefined && machines === undefined && roles.length > 0) {
-        const tokens = [];
-        for (const order of roles.map((each) => ({ machines: 1, ...each })))
-          tokens.push({
-            ...order,
-            ...(await session.api().nodes.createToken.mutate({ ...order, ttlMinutes })),
-          });
-        return print(session.json(), tokens, roleTokensText);
-      }
+      if (name !== undefined) checkName(name, roles);
+      else if (machines === undefined && roles.length > 0)
+        return print(
+          session.json(),
+          await createRoleTokens(session.api(), roles, ttlMinutes),
+          roleTokensText,
+        );
       if (roles.length > 1 || roles[0]?.machines !== undefined)
         throw new Failure("With a name or --machines, give one role, without a number.", { exitCode: 2 });
       if ((name === undefined) === (machines === undefined))
@@ -74,11 +112,17 @@ export function addTokens(nodes: Command, session: Session): void {
     .description("create a token for a replacement machine, which takes over a node's name and policy")
     .argument("<name>")
     .option("--ttl-minutes <n>", "minutes until the token expires", parseMinutes, 60)
+    .addOption(new Option("--role <role>", "prepare the new machine for this role").choices(machineRoleNames))
     .option("--yes", "replace the node even if the old machine is still running", false)
-    .action(async (name: string, { ttlMinutes, yes }: { ttlMinutes: number; yes: boolean }) => {
-      const created = await session.api().nodes.replace.mutate({ name, ttlMinutes, confirm: yes });
-      print(session.json(), created, tokenText);
-    });
+    .action(
+      async (
+        name: string,
+        { ttlMinutes, yes, role }: { ttlMinutes: number; yes: boolean; role?: MachineRole },
+      ) => {
+        const created = await session.api().nodes.replace.mutate({ name, ttlMinutes, role, confirm: yes });
+        print(session.json(), created, tokenText);
+      },
+    );
 }
 
 /** `machines` is set for a token that is shared. */
@@ -90,7 +134,9 @@ function tokenText({ id, token, installCommand, expiresAt, note }: NewToken, mac
     `  ${installCommand}`,
     `Paste this token when prompted. It ${use} and expires at ${new Date(expiresAt).toISOString()}:`,
     `  ${token}`,
-    ...(machines ? [`${naming}\nTo revoke the token, run: bulkhead credentials revoke ${id}`] : []),
+    ...(machines
+      ? [`${naming}\nTo revoke the token, run: bulkhead credentials revoke ${shellWord(id)}`]
+      : []),
   ].join("\n\n");
 }
 
@@ -103,6 +149,6 @@ function roleTokensText(tokens: readonly (NewToken & Required<RoleCount>)[]): st
     ...tokens.map(
       ({ role, machines, token }) => `  ${role}, for ${plural(machines, "machine")}:\n  ${token}`,
     ),
-    `${naming}\nWhen all are enrolled, run: bulkhead init`,
+    `${naming}\nWhen all are enrolled, run bulkhead init for a new service, or bulkhead nodes add NAME for another host of a cluster.`,
   ].join("\n\n");
 }

@@ -2,9 +2,11 @@
 
 import type { FleetSnapshot, NodeSnapshot, NodeUsage } from "@bulkhead/api";
 import { usageReading, usageTerms } from "@bulkhead/api/usage-text";
+import { machineRoles } from "@bulkhead/core/fleet";
 import type { Command } from "commander";
 import { ago, machineWord, print, table } from "../output.ts";
 import type { Session } from "../session.ts";
+import { addNodesAdd } from "./nodes-add.ts";
 import { addNodesLogs } from "./nodes-logs.ts";
 import { addNodesShow, fleetForPeople } from "./nodes-show.ts";
 import { addTokens } from "./nodes-tokens.ts";
@@ -12,7 +14,7 @@ import { addNodesUpdate, agentStateLabels } from "./nodes-update.ts";
 import { fetchUsage } from "./nodes-usage.ts";
 
 export function addNodes(program: Command, session: Session): void {
-  const nodes = program.command("nodes").description("list the enrolled nodes");
+  const nodes = program.command("nodes").alias("machines").description("list the enrolled nodes");
   nodes.action(async () => {
     const fleet = await fleetForPeople(session);
     const list = fleet?.nodes ?? (await session.api().nodes.list.query());
@@ -25,6 +27,7 @@ export function addNodes(program: Command, session: Session): void {
   addNodesShow(nodes, session);
   addNodesLogs(nodes, session);
   addTokens(nodes, session);
+  addNodesAdd(nodes, session);
   nodes
     .command("revoke")
     .description("revoke a node's access and any unused enrollment tokens for its name")
@@ -119,6 +122,9 @@ function machineTable(fleet: FleetSnapshot, usageOf: (node: string) => NodeUsage
       generation: { applied, desired },
     } = node;
     const notes = [
+      ...(node.role === null && node.preparedAs
+        ? [`prepared as ${machineRoles[node.preparedAs].title}`]
+        : []),
       ...(online ? [] : [`last seen ${ago(node.lastSeenAt)}`]),
       ...(applied === desired ? [] : [`policy ${applied}/${desired}`]),
       ...(agent ? [`agent ${node.agentVersion}, ${agentStateLabels[agent.state]}`] : []),

@@ -1,4 +1,5 @@
 /** `bulkhead plan`, `apply`, `export` and `schema`: previews, applies and prints the fleet file, and prints its schema. */
+
 import type { PlanView } from "@bulkhead/api";
 import { formatList, howToFix } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
@@ -8,6 +9,7 @@ import { addDeployOptions, type DeployOptions, deployPlan, overrideOption } from
 import { Failure } from "../failure.ts";
 import { fleetFileText } from "../fleet-file.ts";
 import { findRevision, idPrefix } from "../ids.ts";
+import { exportBefore, recordExport } from "../last-export.ts";
 import { print, printReport } from "../output.ts";
 import { planText, printRemovals } from "../plan-text.ts";
 import type { Session } from "../session.ts";
@@ -45,6 +47,7 @@ export function addPlan(program: Command, session: Session): void {
     .description("print the current fleet file")
     .action(async () => {
       const current = await session.api().intent.current.query();
+      if (current.planHash !== null) recordExport(current.planHash);
       if (session.json()) print(true, current, String);
       else writeFileContent(`${current.yaml.trimEnd()}\n`);
     });
@@ -97,15 +100,23 @@ async function planMerged(api: Api, plan: PlanView, { override, only }: PlanOpti
 
 async function createPlan(
   session: Session,
-  { file, only, override, ...given }: PlanOptions,
+  { file, only, override, merge, ...given }: PlanOptions & { merge?: boolean },
 ): Promise<PlanView> {
   const yaml = await fleetFileText(file);
   const api = session.api();
-  const base = given.base === undefined ? null : (await findRevision(api, given.base)).planHash;
+  const named = given.base === undefined ? null : (await findRevision(api, given.base)).planHash;
+  // With --merge, the admin says that the file may be outdated.
+  const base = named ?? (merge ? null : await freshExport(api, file));
   // JSON output includes the full plan.
   const plan = await api.plans.create.mutate({ yaml, override, only, base, brief: !session.json() });
   // An older controller ignores the option and would apply the whole file.
   if (only.length > 0 && plan.only === undefined)
     throw new Failure("This controller is too old for --only. Update it, or apply the whole fleet file.");
   return plan;
+}
+
+/** The current revision, if the file follows an export of it. */
+async function freshExport(api: Api, file: string): Promise<string | null> {
+  const exported = exportBefore(file);
+  return exported !== null && exported === (await api.intent.current.query()).planHash ? exported : null;
 }

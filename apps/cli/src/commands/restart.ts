@@ -1,5 +1,5 @@
 /** `bulkhead restart`: restarts the server behind a port rule. */
-import { formatList } from "@bulkhead/core/fleet";
+import { formatList, shellWord } from "@bulkhead/core/fleet";
 import { type FleetObject, fullName, resolveName } from "@bulkhead/core/names";
 import type { Command } from "commander";
 import { Failure } from "../failure.ts";
@@ -46,7 +46,7 @@ async function onlyUnit(session: Session, object: FleetObject): Promise<string> 
   const [only, ...others] = new Set(own.flatMap(({ units = [] }) => units));
   if (only === undefined)
     throw new Failure(
-      `The fleet file names no unit for ${name}. To add one, run: bulkhead wlbs set-unit ${object.cluster} UNIT RULE`,
+      `The fleet file names no unit for ${name}. To add one, run: bulkhead wlbs set-unit ${shellWord(object.cluster ?? "CLUSTER")} UNIT RULE`,
     );
   if (others.length === 0) return only;
   throw new Failure(`Specify the unit: ${name} has ${formatList([only, ...others])}.`, { exitCode: 2 });

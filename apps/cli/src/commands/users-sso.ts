@@ -1,9 +1,9 @@
 /** `bulkhead users sso`: single sign-on with OpenID Connect. */
 
-import { readFileSync } from "node:fs";
 import type { SignInSettings } from "@bulkhead/api";
 import { errorText } from "@bulkhead/core/fleet";
 import { grantText, providerDefaults, type RoleId, roleIds } from "@bulkhead/core/people";
+import { readLimited } from "@bulkhead/runtime/user-input";
 import { type Command, InvalidArgumentError } from "commander";
 import { Failure } from "../failure.ts";
 import { print, table } from "../output.ts";
@@ -68,7 +68,7 @@ function addGroupMapping(text: string, lines: GroupMapping[] = []): GroupMapping
 
 function readSecret(file: string): string {
   try {
-    return readFileSync(file, "utf8").trim();
+    return readLimited(file).trim();
   } catch (error) {
     throw new Failure(`Cannot read the client secret file: ${errorText(error)}`, { exitCode: 2 });
   }

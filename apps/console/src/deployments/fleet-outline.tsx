@@ -1,5 +1,6 @@
 /** The draft without YAML: every cluster and pair, with links to the forms. It includes objects that are not deployed yet. */
 
+import { rulesOf } from "@bulkhead/core/draft/cluster-edits";
 import {
   entriesAt,
   listAt,
@@ -16,7 +17,6 @@ import { Notice } from "@bulkhead/ui/notice.tsx";
 import { ChevronRight, Plus } from "lucide-react";
 import { type ReactNode, useMemo } from "react";
 import { ActionLink } from "../actions/action-link.tsx";
-import { rulesOf } from "../fleet-file/cluster-rules.ts";
 import { typeOf } from "../mscs/forms/resource-values.ts";
 import {
   clusterFormPath,

@@ -1,4 +1,5 @@
 /** Retries, undoes or restores a deployment. Each goes through the normal plan and apply flow. */
+import { shellWord } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Section } from "@bulkhead/ui/page.tsx";
@@ -77,7 +78,14 @@ function Redeploy({ id, verb, note, shell, file }: RedeployProps): ReactNode {
 
 export function Undo({ id }: { id: string }) {
   const note = "Reverts the changes of this deployment, and keeps later ones.";
-  return <Redeploy id={id} verb="Undo" note={note} shell={`bulkhead deployments undo ${shortHash(id)}`} />;
+  return (
+    <Redeploy
+      id={id}
+      verb="Undo"
+      note={note}
+      shell={`bulkhead deployments undo ${shellWord(shortHash(id))}`}
+    />
+  );
 }
 
 /** The change of a stopped deployment is still in the deployed fleet file. */

@@ -1,5 +1,7 @@
 /** The dialog in which an admin accepts a risk, with a reason. */
+
 import type { Risk } from "@bulkhead/core/doctor/risk";
+import { shellWord } from "@bulkhead/core/fleet";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { TextField } from "@bulkhead/ui/field.tsx";
 import { useMutation, useQueryClient } from "@tanstack/react-query";
@@ -28,7 +30,7 @@ function AcceptForm({ id, onClose }: { id: string; onClose: () => void }) {
   return (
     <ActionForm
       lines={[{ text: "The risk stays listed, but no longer affects the verdict.", isDisruptive: false }]}
-      shell={`bulkhead doctor --accept ${id} --reason '${reason.replaceAll("'", "'\\''")}'`}
+      shell={`bulkhead doctor --accept ${shellWord(id)} --reason ${shellWord(reason)}`}
       button="Accept risk"
       waiting="Accepting…"
       command={accept}

@@ -1,5 +1,6 @@
 /** Opens the usual dialog for the action of a fix. */
 
+import { rulesOf } from "@bulkhead/core/draft/cluster-edits";
 import { mapAt, setAt } from "@bulkhead/core/draft/plain-data";
 import { describeAction, type FixAction } from "@bulkhead/core/problems";
 import { readFleetData, withFleetData } from "@bulkhead/spec/document";
@@ -16,12 +17,12 @@ import { ObstacleContext } from "../actions/obstacle.ts";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
 import { DrillDialog } from "../drills/drill-dialog.tsx";
-import { rulesOf } from "../fleet-file/cluster-rules.ts";
 import { useAddToDraft } from "../fleet-file/use-add-to-draft.ts";
 import { SecretDialog } from "../forms/secrets/secret-dialog.tsx";
 import { JobProgress } from "../jobs/job-progress.tsx";
 import { useJobQuery, useRefreshJobs } from "../jobs/use-job.ts";
 import { useFleet } from "../live/live-provider.tsx";
+import { ReplaceDialog } from "../nodes/replace-dialog.tsx";
 import { UpdateDialog } from "../nodes/update-dialog.tsx";
 import { PendingCommandDialog } from "../search/pending-command-dialog.tsx";
 import { useServices } from "../states/service-states.ts";
@@ -78,6 +79,8 @@ function DialogOf({ action, onClose }: Props) {
       const nodes = fleet?.nodes.filter(({ name }) => name === action.node) ?? [];
       return <UpdateDialog open nodes={nodes} onClose={onClose} />;
     }
+    case "replaceMachine":
+      return <ReplaceDialog name={action.node} nodes={fleet?.nodes ?? []} onClose={onClose} />;
     case "setSecret":
       return <SecretDialog title={label} name={action.name} cluster={action.cluster} onClose={onClose} />;
     case "job":

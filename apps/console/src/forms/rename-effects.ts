@@ -1,5 +1,6 @@
 /** The effects of a rename. The planner has no rename: it removes the old object and creates the new one. */
 
+import { rulesOf } from "@bulkhead/core/draft/cluster-edits";
 import {
   entriesAt,
   listAt,
@@ -11,7 +12,6 @@ import {
 } from "@bulkhead/core/draft/plain-data";
 import { formatList } from "@bulkhead/core/fleet";
 import { disruptive, type Effect, harmless } from "../actions/effect.ts";
-import { rulesOf } from "../fleet-file/cluster-rules.ts";
 import { kindAt, referencesTo } from "../fleet-file/rename.ts";
 
 interface Files {

@@ -1,6 +1,7 @@
 /** The progress of any job: its steps, its result, and buttons to cancel it or resume it after a restore. */
 
 import { jobPermissions } from "@bulkhead/api/conditions";
+import { shellWord } from "@bulkhead/core/fleet";
 import { withActions } from "@bulkhead/core/released";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
@@ -138,7 +139,7 @@ function CancelButton({ job: { id, kind, cancel, isHeld } }: { job: Job }) {
       <Dialog open={isOpen} onClose={close} title={`Cancel this ${name}?`}>
         <ActionForm
           lines={[harmless(cancel.effect)]}
-          shell={`bulkhead ${kind === "deployment" ? "deployments" : "jobs"} cancel ${id.slice(0, 8)}`}
+          shell={`bulkhead ${kind === "deployment" ? "deployments" : "jobs"} cancel ${shellWord(id.slice(0, 8))}`}
           button={`Cancel ${name}`}
           closeButton={isHeld ? "Keep it held" : "Keep running"}
           waiting="Canceling"

@@ -2,11 +2,13 @@
 import type { Machine } from "@bulkhead/core/draft/machines";
 import { isSameJson } from "@bulkhead/core/fleet";
 import {
+  canFenceWith,
   fenceForms,
   fenceKinds,
   fenceQuestions,
   fenceTestText,
   haveWatchdogs,
+  type Site,
 } from "@bulkhead/core/proposal";
 import { State } from "@bulkhead/ui/state.tsx";
 import { useMutation } from "@tanstack/react-query";
@@ -18,7 +20,7 @@ import { useTRPC } from "../api/trpc.ts";
 import { FieldRow, FormCheckbox, FormSelect, FormText } from "../forms/fields.tsx";
 import { fencingOf, type ServiceValues } from "./values.ts";
 
-export function FencingStep({ nodes }: { nodes: readonly Machine[] }): ReactNode {
+export function FencingStep({ site, nodes }: { site: Site; nodes: readonly Machine[] }): ReactNode {
   const fencing = fencingOf(useFormContext<ServiceValues>().watch());
   const test = useMutation(useTRPC().nodes.testFencing.mutationOptions());
   const [first = "", second = ""] = nodes.map(({ name }) => name);
@@ -31,7 +33,9 @@ export function FencingStep({ nodes }: { nodes: readonly Machine[] }): ReactNode
         label="What can reset these machines?"
         help={`Before a takeover, a failed node must be reset. If the device fails too, ${hasWatchdogs ? "the node's watchdog does that" : "the takeover waits for you, because the nodes have no watchdog"}.`}
         options={[
-          ...fenceKinds.map((value) => ({ value, text: fenceForms[value].title })),
+          ...fenceKinds
+            .filter((kind) => canFenceWith(site, [first, second], kind))
+            .map((value) => ({ value, text: fenceForms[value].title })),
           { value: "watchdog", text: "Only their watchdogs", isDisabled: !hasWatchdogs },
         ]}
       />

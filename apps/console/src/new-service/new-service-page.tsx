@@ -28,14 +28,18 @@ import { FieldRow, FormSelect, FormText } from "../forms/fields.tsx";
 import { FormPage, useOpenedDraft } from "../forms/form-page.tsx";
 import { MachineCheckboxes, machineOptions } from "../forms/machine-pickers.tsx";
 import { useEdits } from "../forms/use-edits.tsx";
+import { useSearchParams } from "../navigation.ts";
 import { draftPath } from "../paths.ts";
+import { AddHost } from "./add-host.tsx";
 import { FencingStep } from "./fencing-step.tsx";
 import { fencingOf, type ServiceValues } from "./values.ts";
 
 export function NewServicePage(): ReactNode {
+  const query = useSearchParams();
+  const name = query.get("add");
   return (
     <FormPage>
-      <Surveyed />
+      {name === null ? <Surveyed /> : <AddHost name={name} cluster={query.get("cluster") ?? undefined} />}
     </FormPage>
   );
 }
@@ -67,6 +71,7 @@ function ServiceForm({ site }: { site: Site }): ReactNode {
   const client = useTRPCClient();
   const form = useForm({ defaultValues: valuesFor(site, likelyKind(site) ?? "website") });
   const [isFencingStep, setFencingStep] = useState(false);
+  const [latest, setSurveys] = useState(site.surveys);
   const { add, notices } = useEdits();
   const [kind, machines] = useWatch({ control: form.control, name: ["kind", "machines"] });
   const hasNextStep = !isFencingStep && needsFencing(site, { kind, machines });
@@ -75,6 +80,7 @@ function ServiceForm({ site }: { site: Site }): ReactNode {
       const names = [...values.machines, values.witness].filter(Boolean);
       const surveys = await client.nodes.survey.query({ names, address: typedAddress(values.address) });
       const result = proposeService({ ...site, surveys }, { ...values, fencing: fencingOf(values) });
+      setSurveys(surveys);
       if (hasNextStep && (!("answer" in result) || result.answer === "fencing")) return setFencingStep(true);
       if ("answer" in result) {
         setFencingStep(result.answer === "fencing");
@@ -92,7 +98,7 @@ function ServiceForm({ site }: { site: Site }): ReactNode {
         onSubmit={(event) => void form.handleSubmit((values) => submit.mutate(values))(event)}
       >
         {isFencingStep ? (
-          <FencingStep nodes={machinesNamed(site.machines, machines)} />
+          <FencingStep site={{ ...site, surveys: latest }} nodes={machinesNamed(site.machines, machines)} />
         ) : (
           <Questions site={site} />
         )}

@@ -1,9 +1,11 @@
 /** The commands on a node's page: one button, and a menu with the rest. */
+
 import type { FleetSnapshot } from "@bulkhead/api";
 import { EllipsisMenu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
 import { PackageCheck } from "lucide-react";
-import { useState } from "react";
+import { type ReactNode, useState } from "react";
 import { ActionItem } from "../actions/action-item.tsx";
+import { ActionLink } from "../actions/action-link.tsx";
 import { MaintenanceMenuItem } from "../actions/maintenance-menu-item.tsx";
 import { ServiceButton, ServiceMenuItems } from "../jobs/service-control.tsx";
 import { CommandDialog } from "../mscs/actions/command-dialog.tsx";
@@ -11,12 +13,13 @@ import type { PairAction } from "../mscs/actions/pair-action.ts";
 import { AdvancedNodeItems, nodeRecovery } from "../mscs/nodes/node-menu.tsx";
 import { replaceUrl, useSearchParams } from "../navigation.ts";
 import { PatchDialog } from "../patching/patch-dialog.tsx";
-import { nodePath } from "../paths.ts";
+import { newServicePath, nodePath } from "../paths.ts";
 import type { FleetNode } from "../states/other-states.ts";
 import type { Action } from "../wlbs/actions/action.ts";
 import { ActionDialog } from "../wlbs/actions/action-dialog.tsx";
 import { AdvancedHostItems, hostRecovery } from "../wlbs/actions/host-menu.tsx";
 import { MachineMenuItems } from "./machine-menu-items.tsx";
+import { clustersToJoin } from "./next-step.ts";
 import { ReplaceDialog } from "./replace-dialog.tsx";
 import { RevokeDialog } from "./revoke-dialog.tsx";
 
@@ -33,11 +36,16 @@ export function NodeCommands({ fleet, node }: { fleet: FleetSnapshot; node: Flee
   const asHost = cluster && host && { cluster, host, onAction: setHostAction };
   const asPairNode = pair && { cluster: pair, name, onAction: setPairAction };
   const recovery = asHost ? hostRecovery(asHost) : asPairNode ? nodeRecovery(asPairNode) : null;
+  const isSpare = node.role === null && node.online && !node.plannedWork;
   return (
     <>
-      <ServiceButton name={name} recovery={recovery} variant="primary" />
+      {isSpare ? (
+        <SpareButtons fleet={fleet} node={node} />
+      ) : (
+        <ServiceButton name={name} recovery={recovery} variant="primary" />
+      )}
       <EllipsisMenu label={`Actions for ${name}`}>
-        {recovery ? <ServiceMenuItems name={name} /> : <MaintenanceMenuItem on={name} />}
+        {recovery || isSpare ? <ServiceMenuItems name={name} /> : <MaintenanceMenuItem on={name} />}
         <ActionItem
           needs="operate"
           icon={<PackageCheck aria-hidden />}
@@ -60,5 +68,19 @@ export function NodeCommands({ fleet, node }: { fleet: FleetSnapshot; node: Flee
       ) : null}
       {pair ? <CommandDialog cluster={pair} action={pairAction} onClose={() => setPairAction(null)} /> : null}
     </>
+  );
+}
+
+function SpareButtons({ fleet, node }: { fleet: FleetSnapshot; node: FleetNode }): ReactNode {
+  const links = clustersToJoin(fleet, node).map(({ cluster, href }) => ({
+    label: `Add to ${cluster}`,
+    href,
+  }));
+  return (links.length > 0 ? links : [{ label: "New service", href: newServicePath }]).map(
+    ({ label, href }) => (
+      <ActionLink key={href} needs="deploy" variant="primary" href={href}>
+        {label}
+      </ActionLink>
+    ),
   );
 }

@@ -2,6 +2,7 @@
 
 import type { NodeDetails } from "@bulkhead/api";
 import type { LogLine } from "@bulkhead/core/fleet";
+import { shellWord } from "@bulkhead/core/fleet";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { SelectField } from "@bulkhead/ui/field.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
@@ -86,7 +87,9 @@ function LogViewer({ node: { name, units } }: { node: NodeDetails }) {
       <ErrorNotice error={error} />
       {isPending ? <LoadingSkeleton label="Loading logs" /> : null}
       {lines ? <Lines key={`${unit} ${until}`} name={name} lines={lines} /> : null}
-      <EquivalentCommand line={`bulkhead nodes logs ${name}${unit === null ? "" : ` --unit=${unit}`}`} />
+      <EquivalentCommand
+        line={`bulkhead nodes logs ${shellWord(name)}${unit === null ? "" : ` --unit=${shellWord(unit)}`}`}
+      />
     </div>
   );
 }

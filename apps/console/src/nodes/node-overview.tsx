@@ -1,6 +1,8 @@
 /** The first tab of a node's page: its machine, agent and network interfaces. */
+
 import type { FleetSnapshot, MachineFacts } from "@bulkhead/api";
 import { rebootCondition } from "@bulkhead/api/conditions";
+import { preparedText } from "@bulkhead/core/fleet";
 import { duration, instant } from "@bulkhead/core/format";
 import { CopyValue } from "@bulkhead/ui/copy.tsx";
 import { DefinitionList, Section } from "@bulkhead/ui/page.tsx";
@@ -35,7 +37,15 @@ export function NodeOverview({
     { term: "Machine ID", value: <CopyValue value={node.machineId} /> },
   ];
   const inFleet = [
-    { term: "Role", value: <Role node={node} /> },
+    {
+      term: "Role",
+      value:
+        node.role === null && node.preparedAs ? (
+          `Prepared ${preparedText(node.preparedAs)}`
+        ) : (
+          <Role node={node} />
+        ),
+    },
     ...(pair ? [{ term: "Groups", value: nodeGroupsText(pair, node.name) }] : []),
     { term: "Agent", value: <Agent node={node} /> },
     { term: "Policy", value: <Generation node={node} /> },

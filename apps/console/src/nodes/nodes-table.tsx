@@ -2,6 +2,7 @@
 
 import { type FleetSnapshot } from "@bulkhead/api";
 import { machineState } from "@bulkhead/api/conditions";
+import { machineRoles } from "@bulkhead/core/fleet";
 import { CopyValue } from "@bulkhead/ui/copy.tsx";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
@@ -89,7 +90,12 @@ function shownAddresses({ addresses }: FleetNode, shared: ReadonlySet<string>): 
 
 /** Shows the node's role with a link to its cluster. */
 export function Role({ node }: { node: FleetNode }) {
-  if (!node.cluster || !node.role) return <span className="text-muted">none</span>;
+  if (!node.cluster || !node.role)
+    return (
+      <span className="text-muted">
+        {node.preparedAs ? `prepared as a ${machineRoles[node.preparedAs].title}` : "none"}
+      </span>
+    );
   const path = node.role === "wlbs" ? wlbsPath(node.cluster) : mscsPath(node.cluster);
   return (
     <span className="whitespace-nowrap">

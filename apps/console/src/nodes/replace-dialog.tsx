@@ -1,5 +1,6 @@
 /** Replaces a node's machine. The new machine inherits the node's name, role and policy. */
 
+import { roleOfNodes } from "@bulkhead/core/mscs";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { TextField } from "@bulkhead/ui/field.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
@@ -7,6 +8,7 @@ import { useMutation } from "@tanstack/react-query";
 import { useState } from "react";
 import { FormFooter } from "../actions/form-footer.tsx";
 import { useTRPC } from "../api/trpc.ts";
+import { useFleet } from "../live/live-provider.tsx";
 import { type FleetNode, roleLabel } from "../states/other-states.ts";
 import { InstallSteps } from "./install-steps.tsx";
 
@@ -41,8 +43,13 @@ function ReplaceBody({ node, nodes, onClose }: Omit<ReplaceDialogProps, "name"> 
   // Captured once, because the old machine may go offline and the new one connect while the dialog is open.
   const [wasOnline] = useState(node.online);
   const replace = useMutation(trpc.nodes.replace.mutationOptions());
+  const groups = useFleet()?.mscs.find(({ name }) => name === node.cluster)?.groups ?? [];
+  const roles = { wlbs: "front", mscs: roleOfNodes(groups), witness: "witness" } as const;
+  const role = node.role === null ? node.preparedAs : roles[node.role];
   if (replace.data)
-    return <InstallSteps target={node.name} created={replace.data} nodes={nodes} onClose={onClose} />;
+    return (
+      <InstallSteps target={node.name} role={role} created={replace.data} nodes={nodes} onClose={onClose} />
+    );
   const roleText = node.cluster ? `as ${roleLabel(node)} in ${node.cluster}` : "in the fleet";
   return (
     <div className="grid gap-4">
@@ -72,7 +79,7 @@ function ReplaceBody({ node, nodes, onClose }: Omit<ReplaceDialogProps, "name"> 
         command={replace}
         label="Create token"
         blockedBy={!wasOnline || typed === node.name ? null : `Type ${node.name} above first.`}
-        onClick={() => replace.mutate({ name: node.name, ttlMinutes, confirm: wasOnline })}
+        onClick={() => replace.mutate({ name: node.name, ttlMinutes, role, confirm: wasOnline })}
         onClose={onClose}
       />
     </div>

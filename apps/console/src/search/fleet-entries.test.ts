@@ -8,7 +8,12 @@ import { fleetEntries } from "./fleet-entries.ts";
 import { search } from "./match.ts";
 
 const node = (name: string, cluster: string, ...addresses: string[]) =>
-  ({ name, cluster, role: null, addresses: addresses.map((address) => ({ address })) }) as NodeSnapshot;
+  ({
+    name,
+    cluster,
+    role: cluster === "web" ? "wlbs" : "mscs",
+    addresses: addresses.map((address) => ({ address })),
+  }) as NodeSnapshot;
 
 const web = sampleCluster([sampleHost(1), sampleHost(20), sampleHost(2)], {
   vips: ["10.77.0.100", "fd77::100"].map((address) => ({ address, prefixLength: 24 })),

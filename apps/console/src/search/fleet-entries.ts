@@ -7,8 +7,9 @@ import type { MscsGroup } from "@bulkhead/core/mscs";
 import { pairCommandSpec } from "@bulkhead/core/mscs";
 import { worstServicesFirst } from "@bulkhead/core/services";
 import { portText, rangesOf, ruleVerbs, type WlbsActionVerb, wlbsCommand } from "@bulkhead/core/wlbs";
-import { Activity, ArrowLeftRight, BellOff, Server, Split, SquareTerminal } from "lucide-react";
+import { Activity, ArrowLeftRight, BellOff, Plus, Server, Split, SquareTerminal } from "lucide-react";
 import { pairChoices } from "../mscs/actions/pair-choices.ts";
+import { clustersToJoin } from "../nodes/next-step.ts";
 import { maintenancePath, mscsPath, nodePath, servicePath, takeOutPath, wlbsPath } from "../paths.ts";
 import {
   allBlockedBy,
@@ -38,6 +39,7 @@ export function fleetEntries(fleet: FleetSnapshot): Entry[] {
     ),
     ...nodes.map((node) => nodeEntry(fleet, node)),
     ...nodes.map(({ name }) => takeOutCommand(name)),
+    ...nodes.flatMap((node) => addCommands(fleet, node)),
     ...wlbs.flatMap(hostCommands),
     ...mscs.flatMap(pairCommands),
     ...wlbs.flatMap(ruleCommands),
@@ -189,6 +191,19 @@ function pairCommands(pair: MscsCluster): Entry[] {
       };
     }),
   );
+}
+
+function addCommands(fleet: FleetSnapshot, node: NodeSnapshot): Entry[] {
+  return clustersToJoin(fleet, node).map(({ cluster, href }) => ({
+    label: `Add ${node.name} to ${cluster}`,
+    hint: "Action",
+    names: [node.name],
+    keywords: ["host", "machine", "server", "node"],
+    verbs: ["add", "join"],
+    icon: Plus,
+    needs: "deploy",
+    target: href,
+  }));
 }
 
 function takeOutCommand(name: string): Entry {

@@ -37,6 +37,11 @@ const actions = {
   "What-if: simulate a failure": whatIfPath(),
 };
 
+const actionWords: Record<string, string> = {
+  "New service": "add site database",
+  "Enroll a machine": "add host node web server",
+};
+
 const pageWords: Partial<Record<PageId, string>> = {
   services: "load balancing failover clusters pairs diagnostics",
   machines: "nodes hosts",
@@ -65,6 +70,7 @@ const pageEntries: Entry[] = [
     label,
     hint: "Action",
     names: [],
+    keywords: actionWords[label]?.split(" ") ?? [],
     icon: Plus,
     target,
   })),

@@ -21,15 +21,15 @@ export function wlbsCommandLine({ verb, cluster, host, target, deadlineS }: Wlbs
   return args.join(" ");
 }
 
-export const ip2macLine = (address: string) => `bulkhead wlbs ip2mac ${address}`;
+export const ip2macLine = (address: string) => `bulkhead wlbs ip2mac ${shellWord(address)}`;
 
 export const wlbsFilterLine = (cluster: string, packet: { protocol: string; from: string; to: string }) =>
-  `bulkhead wlbs filter ${cluster} --protocol ${packet.protocol} --from ${packet.from} --to ${packet.to}`;
+  `bulkhead wlbs filter ${shellWord(cluster)} --protocol ${shellWord(packet.protocol)} --from ${shellWord(packet.from)} --to ${shellWord(packet.to)}`;
 
-export const rotateKeyLine = (cluster: string) => `bulkhead wlbs rotate-key ${cluster}`;
+export const rotateKeyLine = (cluster: string) => `bulkhead wlbs rotate-key ${shellWord(cluster)}`;
 
 export const switchLine = (cluster: string, { to, force }: SwitchRequest) =>
-  `bulkhead wlbs ${to === "cluster" ? "switch" : "switch-back"} ${cluster}${force ? " --force" : ""}`;
+  `bulkhead wlbs ${to === "cluster" ? "switch" : "switch-back"} ${shellWord(cluster)}${force ? " --force" : ""}`;
 
 /** Builds the command for a pair action. */
 export function mscsCommandLine(
@@ -78,11 +78,11 @@ function eventFlags(question: WhatIfQuestion): string {
   }
 }
 
-export const mscsValidateLine = (cluster: string) => `bulkhead mscs validate ${cluster}`;
+export const mscsValidateLine = (cluster: string) => `bulkhead mscs validate ${shellWord(cluster)}`;
 
 export const planLine = "bulkhead plan -f fleet.yaml";
 export const applyLine = "bulkhead apply -f fleet.yaml";
-export const restoreLine = (id: string) => `bulkhead restore ${id.slice(0, 8)}`;
+export const restoreLine = (id: string) => `bulkhead restore ${shellWord(id.slice(0, 8))}`;
 /** Passing the head record also detects truncation. */
 export const auditVerifyLine = (file: string, head: { seq: number; hash: string } | undefined) =>
-  `bulkhead audit verify ${file}${head ? ` --head ${head.seq}:${head.hash}` : ""}`;
+  `bulkhead audit verify ${shellWord(file)}${head ? ` --head ${shellWord(head.seq)}:${shellWord(head.hash)}` : ""}`;

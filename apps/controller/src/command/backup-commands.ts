@@ -1,6 +1,8 @@
 /** The commands `bulkhead server backup FILE` and `bulkhead server restore FILE`. */
-import { closeSync, ftruncateSync, openSync, readFileSync } from "node:fs";
+
+import { closeSync, ftruncateSync, openSync } from "node:fs";
 import { createLogger, systemClock } from "@bulkhead/runtime";
+import { readLimited } from "@bulkhead/runtime/user-input";
 import { StartupError } from "../base/startup-error.ts";
 import { explainSystemError } from "../base/system-errors.ts";
 import { explainDatabaseError } from "../server/database.ts";
@@ -114,7 +116,7 @@ async function passphraseOf(
 ): Promise<string> {
   if (passphraseFile !== undefined) {
     const descriptor = openFile(passphraseFile, "r");
-    const text = readFileSync(descriptor, "utf8").trim();
+    const text = readLimited(descriptor, passphraseFile).trim();
     closeSync(descriptor);
     return text;
   }

@@ -2,8 +2,9 @@
  * Loads the settings of `bulkhead server`. The precedence is options, environment, file, defaults. An invalid value aborts the start
  * before anything is changed.
  */
-import { readFileSync } from "node:fs";
+
 import { dirname, resolve } from "node:path";
+import { readLimited } from "@bulkhead/runtime/user-input";
 import { readSettings, type Setting } from "@bulkhead/spec";
 import { defaultDataDir, systemConfigFile } from "../base/paths.ts";
 import { StartupError } from "../base/startup-error.ts";
@@ -83,7 +84,7 @@ function settingsOf(path: string, isNamed: boolean): Setting[] {
 /** Null if the default file does not exist. */
 function textOf(path: string, isNamed: boolean): string | null {
   try {
-    return readFileSync(path, "utf8");
+    return readLimited(path);
   } catch (error) {
     const { code = "error" } = error as NodeJS.ErrnoException;
     if (code === "ENOENT" && !isNamed) return null;

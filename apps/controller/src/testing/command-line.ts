@@ -43,7 +43,7 @@ function lineOf(story: Story, args: readonly string[]): string[] {
 function run(story: Story, [program = "", ...args]: readonly string[], input: string): Promise<Ended> {
   const child = spawn(program, args, {
     stdio: ["pipe", "pipe", "pipe"],
-    env: { ...process.env, BULKHEAD_TOKEN: "" },
+    env: { ...process.env, BULKHEAD_TOKEN: "", XDG_STATE_HOME: story.rig.dataDir },
   });
   let [out, err] = ["", ""];
   child.stdout.on("data", (chunk) => (out += String(chunk)));

@@ -139,9 +139,15 @@ export const nodes = router({
     .input(z.object({ id: z.string().regex(/^[0-9a-f]{12}$/, "A token's ID has 12 hexadecimal digits.") }))
     .query(async ({ ctx, input }) => unwrap(await ctx.nodes.tokenStatus(input.id))),
 
-  /** Creates a token that lets another machine replace a node. 409 while the old machine is online, unless confirmed. */
+  /** Creates a token that lets another machine replace a node, and prepares it if there is a `role`. 409 while the old machine is online, unless confirmed. */
   replace: needs("enrol", "fleet")
-    .input(token.extend({ name: nameInput, confirm: z.boolean().default(false) }))
+    .input(
+      token.extend({
+        name: nameInput,
+        role: z.enum(machineRoleNames).optional(),
+        confirm: z.boolean().default(false),
+      }),
+    )
     .mutation(async ({ ctx, input }) => {
       const made = await ctx.nodes.replace(ctx.actor, input);
       return "rule" in made ? refuse([made]) : made;

@@ -1,5 +1,5 @@
 /** Finds programs that run now, but would be missing after a reboot. */
-import { defineMessages, fullUnitName } from "../fleet/index.ts";
+import { defineMessages, fullUnitName, shellWord } from "../fleet/index.ts";
 import { watchdogOf } from "../mscs/index.ts";
 import { probedPorts, probesOf } from "../probes/index.ts";
 import {
@@ -53,11 +53,11 @@ const listenerText = ({ program, protocol, port, unit }: ListeningServer): strin
 
 function enableFix(node: string, { unit, state }: BootUnit): string {
   if (state.startsWith("masked"))
-    return `On ${node}, run: systemctl unmask ${unit} && systemctl enable ${unit}`;
-  if (state === "static") return `On ${node}, run: systemctl add-wants multi-user.target ${unit}`;
+    return `On ${node}, run: systemctl unmask ${shellWord(unit)} && systemctl enable ${shellWord(unit)}`;
+  if (state === "static") return `On ${node}, run: systemctl add-wants multi-user.target ${shellWord(unit)}`;
   if (state === "transient" || state === "not-found")
     return `On ${node}, install a systemd unit for the program, and enable it.`;
-  return `On ${node}, run: systemctl enable ${unit}`;
+  return `On ${node}, run: systemctl enable ${shellWord(unit)}`;
 }
 
 const say = defineMessages({

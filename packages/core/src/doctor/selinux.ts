@@ -1,5 +1,5 @@
 /** Pacemaker is unconfined, but the servers that it starts are not. */
-import { defineMessages } from "../fleet/index.ts";
+import { defineMessages, shellWord } from "../fleet/index.ts";
 import { postgresResources } from "../mscs/index.ts";
 import { createRisk } from "./create.ts";
 import type { ReportValue } from "./machine-report.ts";
@@ -16,7 +16,7 @@ const say = defineMessages({
   "wrong-label": (node: string, path: string, type: string) => ({
     message: `SELinux can keep PostgreSQL on ${node} from its data: ${path} has the wrong label.`,
     evidence: [`Its type is ${type} instead of ${dataType}.`],
-    fix: `On both nodes, run "semanage fcontext -a -t ${dataType} 'DIR(/.*)?'" for that directory, and then "restorecon -R" on its disk.`,
+    fix: `On both nodes, run "semanage fcontext -a -t ${shellWord(dataType)} 'DIR(/.*)?'" for that directory, and then "restorecon -R" on its disk.`,
   }),
   denied: (node: string, { domain, type, text }: Record<"domain" | "type" | "text", string>) => ({
     message: `SELinux on ${node} has denied ${domain} access to ${type}.`,

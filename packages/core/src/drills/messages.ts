@@ -7,6 +7,7 @@ import {
   render,
   sentence,
   serviceList,
+  shellWord,
   withPeriod,
 } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
@@ -55,7 +56,7 @@ export const say = defineMessages({
   "boot-overdue": (node: string, ms: number) =>
     `${node} did not come back within ${duration(ms)}. Check that it is powered on, and that bulkhead-agent starts at boot.`,
   "rejoin-overdue": (node: string, ms: number) =>
-    `${node} has booted, but did not rejoin within ${duration(ms)}. See bulkhead nodes logs ${node}.`,
+    `${node} has booted, but did not rejoin within ${duration(ms)}. See bulkhead nodes logs ${shellWord(node)}.`,
 
   // The return.
   "awaiting-return": (node: string) => `Waiting for ${node} to serve again.`,

@@ -1,5 +1,5 @@
 /** A step of a fix that Bulkhead can carry out, with its command and the label of its button. */
-import { serviceId, shellWord } from "../fleet/index.ts";
+import { type MachineRole, serviceId, shellWord } from "../fleet/index.ts";
 import type { Permission } from "../people/roles.ts";
 
 /** Stands for `deploy` on the whole fleet: only admins have this permission, and never with a limit. */
@@ -52,6 +52,7 @@ export type FixAction =
   | { kind: "switch"; cluster: string }
   | { kind: "drill"; target: string }
   | { kind: "updateAgent"; node: string }
+  | { kind: "replaceMachine"; node: string; role: MachineRole }
   | { kind: "finishMaintenance"; node: string; job: string }
   | { kind: "job"; verb: "resume" | "cancel"; job: string; needs: Permission }
   | { kind: "testContact"; contact: string }
@@ -92,6 +93,12 @@ export function describeAction(action: FixAction): FixStep {
       return step(["drill", action.target], `Start a drill on ${action.target}`);
     case "updateAgent":
       return step(["nodes", "update", action.node], `Update the agent on ${action.node}`, "enrol");
+    case "replaceMachine":
+      return step(
+        ["nodes", "replace", action.node, "--role", action.role],
+        `Replace ${action.node}`,
+        "enrol",
+      );
     case "finishMaintenance":
       return step(["maintain", action.node, "--done"], `Return ${action.node} to service`);
     case "job": {

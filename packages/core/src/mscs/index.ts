@@ -52,6 +52,7 @@ export * from "./live/protection.ts";
 export * from "./live/replica-fix.ts";
 export * from "./live/trials.ts";
 export type * from "./live/view.ts";
+export * from "./node-role.ts";
 export * from "./pacemaker/alerts.ts";
 export * from "./pacemaker/begin-trials.ts";
 export * from "./pacemaker/cib-model.ts";

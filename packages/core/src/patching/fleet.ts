@@ -1,6 +1,6 @@
 /** The live state on which a patch run decides, and how a machine's part of it follows from its reports. */
 
-import { defineMessages, groupBy, type Message, verbatim } from "../fleet/index.ts";
+import { defineMessages, groupBy, type Message, shellWord, verbatim } from "../fleet/index.ts";
 import {
   type ClusterView,
   drainProgress,
@@ -192,5 +192,5 @@ export function lossesOf(
 
 /** The command with which an admin returns a drained machine to service. */
 export function returnCommand({ role, clusters, name }: Pick<Machine, "role" | "clusters" | "name">): string {
-  return `bulkhead ${role === "wlbs" ? "wlbs start" : "mscs resume"} ${clusters[0]}:${name}`;
+  return `bulkhead ${role === "wlbs" ? "wlbs start" : "mscs resume"} ${shellWord(clusters[0] ?? "")}:${shellWord(name)}`;
 }

@@ -1,5 +1,12 @@
 /** The messages about one machine in a patch run or drill: its status, notes and reasons to halt. */
-import { defineMessages, type Message, type RefusalText, render, serviceList } from "../fleet/index.ts";
+import {
+  defineMessages,
+  type Message,
+  type RefusalText,
+  render,
+  serviceList,
+  shellWord,
+} from "../fleet/index.ts";
 import { duration, plural } from "../format/format.ts";
 import { type Service, serviceSentence } from "../services/index.ts";
 import { type Machine, type PairState, returnCommand } from "./fleet.ts";
@@ -63,7 +70,7 @@ export const say = defineMessages({
   "update-interrupted": (node: string) =>
     `The update on ${node} was interrupted, for example by a reboot, and may be half installed. It was not repeated.`,
   "update-overdue": (node: string, ms: number) =>
-    `The update on ${node} is still running after ${duration(ms)}. It was not stopped, because that can leave packages half installed. Inspect it there with systemctl status ${updateUnit}. If it is stuck, stop it with systemctl kill ${updateUnit}.`,
+    `The update on ${node} is still running after ${duration(ms)}. It was not stopped, because that can leave packages half installed. Inspect it there with systemctl status ${shellWord(updateUnit)}. If it is stuck, stop it with systemctl kill ${shellWord(updateUnit)}.`,
   "reboot-unneeded": () => "No reboot was needed.",
   "old-code": ({ state, reason }: UpdateReport["reboot"]) => `${withoutReboot[state]} ${reason ?? ""}`.trim(),
   rebooting: () => "Rebooting.",

@@ -1,7 +1,9 @@
 /** Suggests the machines for a service, and checks those that the admin chose. */
+
 import { type Machine, machinesNamed, type Role, whyUnavailable } from "../draft/machines.ts";
 import { plainAt } from "../draft/plain-data.ts";
-import { formatList, isSameName, type MachineRole, machineRoles } from "../fleet/index.ts";
+import { formatList, isSameName, type MachineRole, machineRoles, shellWord } from "../fleet/index.ts";
+import { type FenceKind, fenceForms } from "../mscs/fencing/forms.ts";
 import {
   type Answers,
   type Objection,
@@ -11,6 +13,7 @@ import {
   surveyedMax,
   surveyOf,
 } from "./answers.ts";
+import { type Survey } from "./survey.ts";
 
 type Choice = Pick<Answers, "kind" | "machines">;
 
@@ -31,20 +34,28 @@ export function idleMachines(machines: readonly Machine[]): string[] {
     .slice(0, surveyedMax);
 }
 
+/** A corrected role leaves the software of the wrong one installed. */
+function isMeantFor(survey: Survey | null, service: Role["kind"]): boolean {
+  return (
+    Boolean(survey?.preparedFor.includes(service)) &&
+    (!survey?.role || machineRoles[survey.role].service === service)
+  );
+}
+
 export function suggestMachines(site: Site, kind: ServiceKind): Pick<Answers, "machines" | "witness"> {
   const having = (software: Role["kind"]): string[] =>
     site.machines
       .filter((machine) => whyUnavailable(machine, { kind: software, cluster: "" }) === null)
       .map(({ name }) => name)
-      .filter((name) => surveyOf(site, name)?.preparedFor.includes(software));
+      .filter((name) => isMeantFor(surveyOf(site, name), software));
   const [nodes, witnesses] = [having("mscs"), having("witness")];
   if (kind === "website") {
     const hosts = having("wlbs").filter((name) => !nodes.includes(name) && !witnesses.includes(name));
     return { machines: hosts.filter((name) => servedPorts(site, [name]).length > 0), witness: "" };
   }
-  const machines = nodes.filter(
-    (name) => Boolean(surveyOf(site, name)?.postgresql.length) === (kind === "postgresql"),
-  );
+  const isForPostgresql = (survey: Survey | null): boolean =>
+    survey?.role !== "pair" && Boolean(survey?.postgresql.length);
+  const machines = nodes.filter((name) => isForPostgresql(surveyOf(site, name)) === (kind === "postgresql"));
   const witness = witnesses.find((name) => !nodes.includes(name)) ?? "";
   return { machines: machines.length === 2 ? machines : [], witness };
 }
@@ -89,6 +100,12 @@ export const needsFencing = (site: Draft, choice: Choice): boolean =>
 export const haveWatchdogs = (nodes: readonly Machine[]): boolean =>
   nodes.every(({ platform }) => platform?.hasWatchdog && platform.hasSbd);
 
+/** False if a node's distribution has no package with the form's agent. */
+export const canFenceWith = (site: Site, nodes: readonly string[], kind: FenceKind): boolean =>
+  machinesNamed(site.machines, nodes).every(
+    ({ name }) => !surveyOf(site, name)?.lacksFenceAgents?.includes(fenceForms[kind].agent),
+  );
+
 export function checkMachines(site: Site, answers: Answers): Objection | null {
   const { kind, machines, witness } = answers;
   const role = kind === "website" ? "front" : kind === "other" ? "pair" : kind;
@@ -103,7 +120,7 @@ export function checkMachines(site: Site, answers: Answers): Objection | null {
   return problem === null ? null : { answer: "witness", message: problem };
 }
 
-function whyNot(site: Site, typed: string, role: MachineRole): string | null {
+export function whyNot(site: Site, typed: string, role: MachineRole): string | null {
   const [machine] = machinesNamed(site.machines, [typed]);
   if (!machine) return `No machine is enrolled as ${typed}.`;
   const [{ name }, { service, title }] = [machine, machineRoles[role]];
@@ -113,7 +130,7 @@ function whyNot(site: Site, typed: string, role: MachineRole): string | null {
   if (!found || "error" in found) return `${name} could not be checked. ${found?.error ?? ""}`;
   const { preparedFor, postgresql } = found.survey;
   if (!preparedFor.includes(service) || (role === "postgresql" && postgresql.length === 0))
-    return `${name} lacks the software of a ${title}. On it, run: bulkhead-agent prepare ${role}`;
+    return `${name} lacks the software of a ${title}. On it, run: bulkhead-agent prepare ${shellWord(role)}`;
   if (role === "postgresql" && postgresql.length > 1)
     return `${name} has several PostgreSQL clusters, of versions ${formatList(postgresql)}. Add the service to the fleet file yourself, and set dataDir.`;
   if (role === "front" && servedPorts(site, [name]).length === 0)
@@ -129,7 +146,12 @@ function whyNotTogether(site: Site, choice: Choice): string | null {
     .filter(({ roles }) => roles.some((role) => role.kind === tierOf(kind) && role.cluster === home))
     .map(({ name }) => name);
   if (home !== null && members.join() !== names.join())
-    return `${formatList(members)} already form ${home}. Choose exactly these, or only others.`;
+    return [
+      `${formatList(members)} already form ${home}. Choose exactly these, or only others.`,
+      ...names
+        .filter((name) => kind === "website" && !members.includes(name))
+        .map((name) => `To add ${name} to ${home}, run: bulkhead nodes add ${shellWord(name)}`),
+    ].join("\n");
   if (kind === "website") {
     if (names.length < 1 || names.length > 32) return "Choose 1 to 32 machines.";
     const ports = names.map((name) => `${name} listens on ${servedPorts(site, [name]).join(", ")}`);

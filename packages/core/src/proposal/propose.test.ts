@@ -1,5 +1,7 @@
 /** Proposals, and the answers that they refuse. `packages/spec` parses and plans them. */
+
 import { expect, it } from "vitest";
+import { plainAt } from "../draft/plain-data.ts";
 import {
   type Answers,
   isProposedDevice,
@@ -99,5 +101,44 @@ it.each([
   const site = sampleSite({}, { "web-1": survey("nginx.service"), "web-2": survey(other) });
   expect(JSON.stringify(proposeService(site, answersFor("website"))).includes('"unit":"nginx.service"')).toBe(
     isProposed,
+  );
+});
+
+it("suggests a machine for its corrected role, although it has the wrong role's software", () => {
+  const site = sampleSite(
+    {},
+    { "web-2": { preparedFor: ["wlbs", "mscs"], postgresql: ["17"], role: "front" } },
+  );
+  expect(suggestMachines(site, "website").machines).toEqual(["web-1", "web-2"]);
+  expect(suggestMachines(site, "postgresql").machines).toEqual(["db-1", "db-2"]);
+});
+
+it("refuses a fence device whose agent the system has no package for", () => {
+  const site = sampleSite({}, { "db-2": { lacksFenceAgents: ["fence_pve"] } });
+  expect(
+    proposeService(site, { ...answersFor("other"), fencing: { kind: "proxmox", values: {} } }),
+  ).toMatchObject({
+    message: expect.stringContaining("no package with fence_pve"),
+  });
+});
+
+it.each<[string, string, object, boolean]>([
+  ["another interface", "10.78.0.N", { interface: "eth1" }, true],
+  ["the same interface", "10.78.0.N", { interface: "eth0:1" }, false],
+  ["DHCP", "10.78.0.N", { interface: "eth1", isDynamic: true }, false],
+  ["a container bridge", "172.17.0.N", { interface: "docker0" }, false],
+  ["one address on both nodes", "192.168.122.1", { interface: "br0" }, false],
+])("a second shared subnet with %s", (...[, address, rest, isSecondPath]) => {
+  const site = sampleSite();
+  for (const [at, machine] of site.machines.entries())
+    machine.addresses.push({
+      interface: "",
+      address: address.replace("N", `${at + 1}`),
+      prefixLength: 24,
+      ...rest,
+    });
+  const result = proposeService(site, answersFor("postgresql"));
+  expect("file" in result && plainAt(result.file, "mscs", "data", "networks")).toEqual(
+    isSecondPath ? { service: { subnet: "10.77.0.0/24" }, heartbeat: { subnet: "10.78.0.0/24" } } : undefined,
   );
 });

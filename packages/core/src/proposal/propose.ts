@@ -1,6 +1,7 @@
 /** Adds a service to a fleet file, with the settings that the manual recommends. */
+
+import { addressOf, dedicatedAddress, rulesOf } from "../draft/cluster-edits.ts";
 import {
-  addressNextTo,
   cidrText,
   commonSubnets,
   fullAddress,
@@ -10,12 +11,13 @@ import {
 } from "../draft/machines.ts";
 import { entriesAt, keysOfAll, listAt, mapAt, type PlainMap, setAt, textAt } from "../draft/plain-data.ts";
 import { formatList, getOwn, isIpv4, isSameName } from "../fleet/index.ts";
-import { fenceQuestions, proposedDevice } from "../mscs/fencing/forms.ts";
+import { fenceForms, fenceQuestions, proposedDevice } from "../mscs/fencing/forms.ts";
 import { attemptParameter } from "../mscs/index.ts";
 import { secretReference } from "../secrets/index.ts";
 import { addressProblem, typedAddress } from "./address.ts";
 import { type Answers, type Objection, type Site, surveyOf } from "./answers.ts";
 import {
+  canFenceWith,
   checkMachines,
   commonUnit,
   haveWatchdogs,
@@ -25,6 +27,7 @@ import {
   servedPorts,
   tierOf,
 } from "./machines.ts";
+import { heartbeatNetworks, missingNetwork } from "./networks.ts";
 
 export interface Proposal {
   file: PlainMap;
@@ -99,6 +102,11 @@ function checkOthers(site: Site, answers: Answers, machines: readonly Machine[])
           answer: "fencing",
           message: "Choose a fence device. The watchdog needs /dev/watchdog and sbd on both nodes.",
         };
+  if (!canFenceWith(site, names, fencing.kind))
+    return {
+      answer: "fencing",
+      message: `The machines' system has no package with ${fenceForms[fencing.kind].agent}. Choose another device.`,
+    };
   const missing = fenceQuestions(fencing.kind, names).filter(
     (each) => each.kind !== "flag" && !getOwn(fencing.values, each.key)?.trim(),
   );
@@ -114,19 +122,9 @@ function freeName(stem: string, taken: readonly string[]): string {
   }
 }
 
-/** An existing cluster keeps its rules. */
-function withAddress(site: Site, { machines, names, address, present }: Chosen): PlainMap {
-  if ("hosts" in present) return { ...present, vips: [...listAt(present, "vips"), address] };
+function rulesFor(site: Site, names: readonly string[]): [string, PlainMap][] {
   const hasHomePage = names.every((name) => surveyOf(site, name)?.hasHomePage);
-  const hosts = machines.map((machine, at): [string, PlainMap] => {
-    const near = addressNextTo(machine, typedAddress(address) ?? "");
-    // Heartbeats use IPv4.
-    const own = [near, ...machine.addresses].find(
-      (each) => each && each.interface === near?.interface && isIpv4(each.address),
-    );
-    return [machine.name, { id: at + 1, dedicatedIp: own && cidrText(own) }];
-  });
-  const rules = servedPorts(site, names).map((port): [string, PlainMap] => [
+  return servedPorts(site, names).map((port) => [
     port === 80 ? "http" : port === 443 ? "https" : `port-${port}`,
     {
       ports: port,
@@ -136,21 +134,63 @@ function withAddress(site: Site, { machines, names, address, present }: Chosen):
       probe: port === 80 && hasHomePage ? { http: { path: "/" } } : undefined,
     },
   ]);
+}
+
+/**
+ * Another site gets rules for its own address, and so services of its own. Rules must not overlap, so the first site's rules are limited
+ * to its address. If they serve several addresses, or the new one is the first of its IP version, it only joins those.
+ */
+function withSecondAddress(site: Site, { names, address, present }: Chosen): PlainMap {
+  const vips = listAt(present, "vips").map(addressOf);
+  const cluster = { ...present, vips: [...listAt(present, "vips"), address] };
+  const old = entriesAt(rulesOf(present));
+  const isForAll = (rule: PlainMap): boolean =>
+    ["", "all"].includes(textAt(rule, "vip")) && textAt(rule, "mode") !== "disabled";
+  const hasSameVersion = vips.some((vip) => isIpv4(vip) === isIpv4(addressOf(address)));
+  if (!hasSameVersion || (vips.length > 1 && old.some(([, rule]) => isForAll(rule)))) return cluster;
+  const prefix = freeName("site", ["site", ...old.map(([name]) => name.split("-")[0] ?? "")]);
+  const rules: [string, PlainMap][] = [
+    ...old.map(([name, rule]): [string, PlainMap] => [
+      name,
+      isForAll(rule) ? { ...rule, vip: vips[0] } : rule,
+    ]),
+    ...rulesFor(site, names).map(([name, rule]): [string, PlainMap] => [
+      `${prefix}-${name}`,
+      { ...rule, vip: addressOf(address) },
+    ]),
+  ];
+  return { ...cluster, rules: Object.fromEntries(rules) };
+}
+
+function withAddress(site: Site, chosen: Chosen): PlainMap {
+  const { machines, names, address, present } = chosen;
+  if ("hosts" in present) return withSecondAddress(site, chosen);
+  const hosts = machines.map((machine, at): [string, PlainMap] => {
+    const own = dedicatedAddress(machine, addressOf(address));
+    return [machine.name, { id: at + 1, dedicatedIp: own && cidrText(own) }];
+  });
   return {
     vips: [address],
     mode: "direct",
     heartbeatTransport: "unicast",
     heartbeat: timersFor(machines).front.preset,
     hosts: Object.fromEntries(hosts),
-    rules: Object.fromEntries(rules),
+    rules: Object.fromEntries(rulesFor(site, names)),
   };
 }
 
 function withGroup(site: Site, chosen: Chosen): PlainMap {
   const { kind, machines, names, address, present } = chosen;
   const [choice, unit] = [{ kind, machines: names }, chosen.unit.trim()];
+  const networks = heartbeatNetworks(site.machines, machines, address);
+  const added = missingNetwork(present, address);
+  const listed = added
+    ? setAt(present, ["networks", freeName("clients", keysOfAll(present["networks"]))], added)
+    : present;
   const pair = {
-    ...("nodes" in present ? present : { nodes: names, timing: timersFor(machines).pair.preset }),
+    ...("nodes" in present
+      ? listed
+      : { nodes: names, timing: timersFor(machines).pair.preset, ...(networks && { networks }) }),
     ...(needsWitness(site, choice) && { witness: machinesNamed(site.machines, [chosen.witness])[0]?.name }),
     ...(needsFencing(site, choice) && { fencing: fencingOf(chosen) }),
   };

@@ -7,6 +7,7 @@ import {
   type RefusalText,
   render,
   serviceId,
+  shellWord,
 } from "../fleet/index.ts";
 import type { PortRule } from "./types.ts";
 
@@ -66,7 +67,7 @@ const allTakePart =
   "Every host and every keepalived must take part, or two machines could answer for a virtual IP.";
 
 const byHand = (cluster: string): string =>
-  `If you cannot, stop it yourself, backups first, and run bulkhead wlbs switch ${cluster} --yes right afterward. Clients then wait a few seconds.`;
+  `If you cannot, stop it yourself, backups first, and run bulkhead wlbs switch ${shellWord(cluster)} --yes right afterward. Clients then wait a few seconds.`;
 
 export const refusal = defineMessages({
   "cannot-take-part": (node: string, obstacle: string) => ({
@@ -111,11 +112,11 @@ export const refusal = defineMessages({
   "already-running": (cluster: string, running: Machines) => ({
     message: `keepalived is already running on ${names(running)}`,
     reason: "There is nothing to switch back.",
-    cure: `If hosts of ${cluster} are still started, and keepalived serves the clients, run bulkhead wlbs stop ${cluster} --yes.`,
+    cure: `If hosts of ${cluster} are still started, and keepalived serves the clients, run bulkhead wlbs stop ${shellWord(cluster)} --yes.`,
   }),
   "none-replaced": (cluster: string) => ({
     message: `No keepalived was stopped by a switch to ${cluster}`,
     reason: "Bulkhead starts only a keepalived that it has stopped.",
-    cure: `If you stopped it yourself and want it back, run bulkhead wlbs stop ${cluster} --yes, and start keepalived right afterward.`,
+    cure: `If you stopped it yourself and want it back, run bulkhead wlbs stop ${shellWord(cluster)} --yes, and start keepalived right afterward.`,
   }),
 });

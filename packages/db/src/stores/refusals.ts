@@ -1,5 +1,5 @@
 /** Refusals raised by the stores. Those raised by database constraints are in `../refusals.ts`. */
-import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, type Refusal, shellWord } from "@bulkhead/core/fleet";
 
 export function unknownNode(name: string): Refusal {
   return createRefusal("B-unknown-node", [["node", name]], {
@@ -13,7 +13,7 @@ export function nodeInUse(name: string, place: string): Refusal {
   return createRefusal("B-node-in-use", [["node", name]], {
     message: `Node ${name} is ${place}`,
     reason: "If it were revoked now, the fleet file would refer to a machine that does not exist.",
-    cure: `Remove ${name} from the fleet file, apply the change, then revoke it.`,
+    cure: `If it is a front host, drain it first: bulkhead wlbs drainstop ${shellWord(name)} --wait. Delete it from the file that bulkhead export prints, and deploy that with bulkhead apply -f FILE. Then revoke it.`,
   });
 }
 

@@ -1,5 +1,12 @@
 /** Enrollment refusals. It is safe to reveal a token's state to a client that has the complete token. */
-import { createRefusal, type Refusal, type RefusalCode, type RefusalText } from "@bulkhead/core/fleet";
+import {
+  createRefusal,
+  type Refusal,
+  type RefusalCode,
+  type RefusalText,
+  shellLine,
+  shellWord,
+} from "@bulkhead/core/fleet";
 import { utcTime } from "@bulkhead/core/format";
 
 function refusal(rule: RefusalCode, node: string | null, text: RefusalText): Refusal {
@@ -25,8 +32,8 @@ export function machinesText(machines: number): string {
 }
 
 function newTokenFix({ node }: Token): string {
-  const [whose, argument] = node === null ? ["", "--machines N"] : [` for ${node}`, node];
-  return `Create a new token${whose} (under Machines in the console, or with "bulkhead nodes token ${argument}") and run the install command again.`;
+  const [whose, argument] = node === null ? ["", ["--machines", "N"]] : [` for ${node}`, [node]];
+  return `Create a new token${whose} (under Machines in the console, or with "bulkhead nodes token ${shellLine(argument)}") and run the install command again.`;
 }
 
 const otherNameFix = "Change the host name, or run the install command with BULKHEAD_NAME=NAME.";
@@ -84,7 +91,7 @@ export function nameInUse(node: string): Refusal {
   return refusal("B-node-name-taken", node, {
     message: `A node named ${node} is already enrolled`,
     reason: "This token enrolls only new nodes.",
-    cure: `${otherNameFix} If this machine is ${node} or replaces it, use a token from "bulkhead nodes token ${node}" instead.`,
+    cure: `${otherNameFix} If this machine is ${node} or replaces it, use a token from "bulkhead nodes token ${shellWord(node)}" instead.`,
   });
 }
 
@@ -100,7 +107,7 @@ export function nameTaken(node: string): Refusal {
   return refusal("B-node-name-taken", node, {
     message: `The name ${node} belongs to another machine`,
     reason: "Replacing a machine requires a replacement token.",
-    cure: `If this machine replaces the old one, create a token with "bulkhead nodes replace ${node}" (console: Nodes, Replace this machine). Otherwise, choose another name.`,
+    cure: `If this machine replaces the old one, create a token with "bulkhead nodes replace ${shellWord(node)}" (console: Nodes, Replace this machine). Otherwise, choose another name.`,
   });
 }
 

@@ -2,6 +2,7 @@
  * Controls the Pacemaker and Corosync daemons as systemd units. Only `systemctl` is used, so any compatible
  * replacement works.
  */
+import { shellWord } from "@bulkhead/core/fleet";
 import { PacemakerError } from "../errors.ts";
 import { type Execute, executeOk } from "./execute.ts";
 import { thisDistribution } from "./this-distribution.ts";
@@ -74,7 +75,7 @@ export function createUnits(run: Execute) {
 function throwStartError(unit: ClusterUnit, error: unknown): never {
   if (!(error instanceof PacemakerError)) throw error;
   throw new PacemakerError(
-    `${unit} failed to start: ${error.message}. See "journalctl -u ${unit}" and ${thisDistribution().corosyncLogs}/corosync.log on this node`,
+    `${unit} failed to start: ${error.message}. See "journalctl -u ${shellWord(unit)}" and ${thisDistribution().corosyncLogs}/corosync.log on this node`,
     error.code,
   );
 }

@@ -1,4 +1,5 @@
 /** A proposal is an ordinary fleet file, which the planner accepts. */
+import { entriesAt, mapAt, textAt } from "@bulkhead/core/draft/plain-data";
 import { supportedFeatures } from "@bulkhead/core/fields";
 import { planFleet } from "@bulkhead/core/plan";
 import { sampleInventory } from "@bulkhead/core/plan/testing/sample";
@@ -73,9 +74,29 @@ it("proposes the first site", () => {
   expect(refusedRules(site)).toEqual([]);
 });
 
-it("adds an address to an existing cluster", () => {
-  expect(withService(site, { ...answersFor("website"), address: " 10.77.0.101/32 " })).toBe(
-    site.replace("100/24", "$&, 10.77.0.101/24"),
+it("gives each further site on the same hosts services of its own", () => {
+  const yaml = [" 10.77.0.101/32 ", "10.77.0.102"]
+    .map((address) => ({ ...answersFor("website"), address }))
+    .reduce(withService, site);
+  const web = mapAt(readFleetData(yaml), "wlbs", "web");
+  expect(web["vips"]).toEqual(["10.77.0.100/24", "10.77.0.101/24", "10.77.0.102/24"]);
+  expect(
+    entriesAt(web, "rules").map(([name, rule]) => `${name} ${textAt(rule, "vip")}:${textAt(rule, "ports")}`),
+  ).toEqual([
+    "http 10.77.0.100:80",
+    "https 10.77.0.100:443",
+    "site2-http 10.77.0.101:80",
+    "site2-https 10.77.0.101:443",
+    "site3-http 10.77.0.102:80",
+    "site3-https 10.77.0.102:443",
+  ]);
+  expect(refusedRules(yaml)).toEqual([]);
+});
+
+it("only adds the address if the rules already serve several", () => {
+  const both = site.replace("100/24", "$&, 10.77.0.101/24");
+  expect(withService(both, { ...answersFor("website"), address: "10.77.0.102" })).toBe(
+    both.replace("101/24", "$&, 10.77.0.102/24"),
   );
 });
 

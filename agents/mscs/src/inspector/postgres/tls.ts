@@ -1,5 +1,7 @@
 /** Checks a server's TLS files, and identifies their CAs. */
+
 import { createPrivateKey, X509Certificate } from "node:crypto";
+import { shellWord } from "@bulkhead/core/fleet";
 import type { PostgresFacts } from "@bulkhead/core/mscs";
 import type { ServerFile } from "./access.ts";
 import { shortDigest } from "./config-files.ts";
@@ -31,7 +33,7 @@ export async function tlsFacts(
   if (key?.text && key.mode & (key.uid === 0 ? 0o037 : 0o077))
     faults.push({
       text: `PostgreSQL rejects the TLS key ${key.path}, because other users have access to it`,
-      fix: `Run: chmod ${key.uid === 0 ? 640 : 600} ${key.path}`,
+      fix: `Run: chmod ${shellWord(key.uid === 0 ? 640 : 600)} ${shellWord(key.path)}`,
     });
   const chain = certificatesIn(cert?.text);
   const flaw = typeof cert?.text === "string" ? flawOf(chain[0], key?.text, nowMs) : null;

@@ -1,5 +1,7 @@
 /** Checks that a DRBD resource is configured so that a failover cannot lose acknowledged writes. */
+
 import { hostname } from "node:os";
+import { shellWord } from "@bulkhead/core/fleet";
 import type { MissingPrerequisite, MscsPolicy } from "@bulkhead/core/mscs";
 import type { Execute } from "@bulkhead/pacemaker";
 import { readTextOrEmpty } from "../../files.ts";
@@ -113,6 +115,6 @@ export function drbdSettingFaults(name: string, settings: string): Fault[] {
       "needs the after-resync-target handler crm-unfence-peer.sh, or a node that was disconnected can never take over",
     ],
   ];
-  const fix = `Correct ${name} in /etc/drbd.d on both nodes, as in the manual's page on DRBD, then run: drbdadm adjust ${name}`;
+  const fix = `Correct ${name} in /etc/drbd.d on both nodes, as in the manual's page on DRBD, then run: drbdadm adjust ${shellWord(name)}`;
   return checks.flatMap(([isMet, text]) => (isMet ? [] : [{ text, fix }]));
 }

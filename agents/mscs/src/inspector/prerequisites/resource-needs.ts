@@ -1,4 +1,5 @@
 /** The files, programs and user that a resource needs on a node besides its agent. */
+import { shellWord } from "@bulkhead/core/fleet";
 import { isDrbdDevice, type MscsResource } from "@bulkhead/core/mscs";
 import type { Execute } from "@bulkhead/pacemaker";
 
@@ -86,13 +87,16 @@ async function unitPrerequisites(unit: string, run: Execute): Promise<Prerequisi
   const [state] = values(/^LoadState=(masked|bad-setting|error)$/gm);
   if (state === "masked")
     return {
-      unitFault: { text: `uses the unit ${unit}, which is masked`, fix: `Run: systemctl unmask ${unit}` },
+      unitFault: {
+        text: `uses the unit ${unit}, which is masked`,
+        fix: `Run: systemctl unmask ${shellWord(unit)}`,
+      },
     };
   if (state !== undefined)
     return {
       unitFault: {
         text: `uses the unit ${unit}, which systemd cannot load`,
-        fix: `For details, run: systemctl status ${unit}`,
+        fix: `For details, run: systemctl status ${shellWord(unit)}`,
       },
     };
   const [user] = values(/^DynamicUser=(yes)$/gm).length > 0 ? [] : values(/^User=([^\d\n].*)$/gm);

@@ -2,7 +2,14 @@
  * Checks that this node has the programs, systemd units, users and scripts that a policy's resources need.
  * Discovering a missing one at start time would cause a failover or an outage of the whole group.
  */
-import { appendCommand, type Distribution, installCommand, type PackageNames } from "@bulkhead/core/fleet";
+import {
+  appendCommand,
+  type Distribution,
+  installCommand,
+  type PackageNames,
+  shellLine,
+  shellWord,
+} from "@bulkhead/core/fleet";
 import {
   type MissingPrerequisite,
   type MscsGroup,
@@ -61,10 +68,10 @@ export async function missingForResources(
 /** One command installs all missing programs. */
 function installHint(programs: readonly Program[], distribution: Distribution): string {
   const needs = programs.map(({ packages }) => packages);
-  const units = [...new Set(programs.flatMap(({ conflictingUnits: rivals }) => rivals))].join(" ");
+  const units = [...new Set(programs.flatMap(({ conflictingUnits: rivals }) => rivals))];
   const install = `Run "${installCommand(distribution, needs)}"`;
-  if (units === "") return install;
-  return `${install}. The packages start their own units. Unless those already served something else, run "systemctl disable --now ${units}"`;
+  if (units.length === 0) return install;
+  return `${install}. The packages start their own units. Unless those already served something else, run "systemctl disable --now ${shellLine(units)}"`;
 }
 
 interface ResourceContext {
@@ -99,7 +106,7 @@ async function checkSambaInclude(include: string, machine: Machine): Promise<Mis
     ? null
     : {
         text: `is not included in this node's Samba configuration`,
-        fix: `Run "${appendCommand([`include = ${include}`], sambaConfiguration)} && systemctl enable --now ${machine.distribution.units.samba}". Samba must always be running on both nodes`,
+        fix: `Run "${appendCommand([`include = ${include}`], sambaConfiguration)} && systemctl enable --now ${shellWord(machine.distribution.units.samba)}". Samba must always be running on both nodes`,
       };
 }
 

@@ -1,5 +1,5 @@
 /** Formats the report of `import keepalived`. */
-import { escapeControls, formatList } from "@bulkhead/core/fleet";
+import { escapeControls, formatList, shellLine, shellWord } from "@bulkhead/core/fleet";
 import { verdictTitles } from "@bulkhead/core/keepalived";
 import type { KeepalivedImport } from "@bulkhead/spec/keepalived";
 
@@ -27,7 +27,7 @@ export function importText(
       ...attention,
       "Nothing to import: the files have no virtual IP that a cluster could serve.",
     ].join("\n");
-  const only = `-f ${output ?? "FILE"} --only ${clusters.join(" ")}`;
+  const only = ["-f", output ?? "FILE", "--only", ...clusters];
   return [
     ...report,
     ...(output === undefined ? [fleetFile] : []),
@@ -36,9 +36,9 @@ export function importText(
       ? "To save the fleet file, add -o FILE."
       : `Wrote ${formatList(clusters)} to ${output}.`,
     "It has only what was imported. --only adds that to your fleet, and keeps your other clusters and pairs:",
-    `  bulkhead plan ${only}`,
-    `  bulkhead apply ${only}`,
+    `  bulkhead plan ${shellLine(only)}`,
+    `  bulkhead apply ${shellLine(only)}`,
     "keepalived keeps serving until you run:",
-    ...clusters.map((name) => `  bulkhead wlbs switch ${name}`),
+    ...clusters.map((name) => `  bulkhead wlbs switch ${shellWord(name)}`),
   ].join("\n");
 }

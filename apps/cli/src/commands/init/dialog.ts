@@ -1,11 +1,13 @@
 /** A series of questions with default answers. A script can pipe the answers in, one per line. */
+
 import { createInterface } from "node:readline";
+import { limitedStdin } from "@bulkhead/runtime/user-input";
 import { Failure } from "../../failure.ts";
 import { promptFor } from "../../prompt.ts";
 import { write, writeLine } from "../../terminal.ts";
 
 export class Dialog {
-  #lines = createInterface({ input: process.stdin, terminal: false });
+  #lines = createInterface({ input: limitedStdin(), terminal: false });
   #typed = this.#lines[Symbol.asyncIterator]();
 
   say(text: string): void {
@@ -28,7 +30,7 @@ export class Dialog {
     if (!process.stdin.isTTY) return await this.#read(question);
     this.close();
     const [answer = ""] = await promptFor({ question, isSecret: true });
-    this.#lines = createInterface({ input: process.stdin, terminal: false });
+    this.#lines = createInterface({ input: limitedStdin(), terminal: false });
     this.#typed = this.#lines[Symbol.asyncIterator]();
     return answer;
   }
@@ -41,13 +43,18 @@ export class Dialog {
     }
   }
 
-  /** Accepts a choice's number or its kind. */
+  /** Accepts a choice's number or its kind. A hidden choice keeps its number, so that piped answers keep their meaning. */
   async choose<Kind extends string>(
     question: string,
-    choices: readonly { kind: Kind; title: string }[],
+    choices: readonly { kind: Kind; title: string; isHidden?: boolean }[],
     suggestion?: Kind,
   ): Promise<Kind> {
-    this.say([question, ...choices.map(({ title }, at) => `  ${at + 1}  ${title}`)].join("\n"));
+    this.say(
+      [
+        question,
+        ...choices.flatMap(({ title, isHidden }, at) => (isHidden ? [] : `  ${at + 1}  ${title}`)),
+      ].join("\n"),
+    );
     for (;;) {
       const answer = await this.ask(
         "Number:",
@@ -56,8 +63,12 @@ export class Dialog {
       const chosen = choices.find(
         ({ kind }, at) => kind === answer.toLowerCase() || at + 1 === Number(answer),
       );
-      if (chosen) return chosen.kind;
-      this.object(`Enter a number from 1 to ${choices.length}.`);
+      if (chosen && !chosen.isHidden) return chosen.kind;
+      this.object(
+        chosen
+          ? `${chosen.title} is not available on these machines.`
+          : `Enter a number from 1 to ${choices.length}.`,
+      );
     }
   }
 

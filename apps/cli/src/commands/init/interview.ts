@@ -1,7 +1,11 @@
 /** The questions of `bulkhead init`. Core checks the answers, and writes the fleet file. */
+
 import { machinesNamed, machinesOf } from "@bulkhead/core/draft/machines";
+import { shellWord } from "@bulkhead/core/fleet";
 import {
   type Answers,
+  canFenceWith,
+  clustersFor,
   type FencingAnswers,
   fenceForms,
   fenceKinds,
@@ -19,6 +23,7 @@ import {
   serviceKinds,
   subnetHint,
   suggestMachines,
+  surveyOf,
   tierOf,
   typedAddress,
   whyUnsuited,
@@ -50,6 +55,13 @@ export async function interview(
     machines,
     surveys: await api.nodes.survey.query({ names: idleMachines(machines) }),
   };
+  for (const { name } of machines.filter(
+    (one) => one.roles.length === 0 && surveyOf(site, one.name)?.role === "front",
+  ))
+    if (clustersFor(site, name).length > 0)
+      dialog.say(
+        `To add ${name} to a cluster that is already serving, run instead: bulkhead nodes add ${shellWord(name)}`,
+      );
   const secrets = [];
   do {
     const { file, secret } = await askForService(tools, site);
@@ -62,19 +74,23 @@ export async function interview(
 async function askForService(tools: Tools, site: Site): Promise<Proposal> {
   const { api, dialog } = tools;
   const kind = await dialog.choose("What is it?", serviceKinds, likelyKind(site));
-  const answers: Answers = { kind, ...suggestMachines(site, kind), address: "", unit: "", fencing: null };
+  const suggested: Answers = { kind, ...suggestMachines(site, kind), address: "", unit: "", fencing: null };
+  const answers = { ...suggested };
   const asked = new Set<Objection["answer"]>();
   let next: Objection["answer"] = "machines";
+  let { surveys } = site;
   for (;;) {
-    Object.assign(answers, await questions[next](tools, site, answers));
+    Object.assign(answers, await questions[next](tools, { ...site, surveys }, answers));
     asked.add(next);
     const names = machinesNamed(site.machines, [...answers.machines, answers.witness]).map(
       ({ name }) => name,
     );
-    const surveys = await api.nodes.survey.query({ names, address: typedAddress(answers.address) });
+    surveys = await api.nodes.survey.query({ names, address: typedAddress(answers.address) });
     const result = proposeService({ ...site, surveys }, answers);
     if ("answer" in result && asked.has(result.answer)) {
       dialog.object(result.message);
+      // A rejected answer must not become the default.
+      Object.assign(answers, { [result.answer]: suggested[result.answer] });
       next = result.answer;
     } else if (needsWitness(site, answers) && !asked.has("witness")) next = "witness";
     else if ("answer" in result) next = result.answer;
@@ -119,7 +135,11 @@ async function askForFencing(
   const machines = machinesNamed(site.machines, answers.machines);
   const [first = "", second = ""] = machines.map(({ name }) => name);
   const choices = [
-    ...fenceKinds.map((kind) => ({ kind, title: fenceForms[kind].title })),
+    ...fenceKinds.map((kind) => ({
+      kind,
+      title: fenceForms[kind].title,
+      isHidden: !canFenceWith(site, answers.machines, kind),
+    })),
     ...(haveWatchdogs(machines) ? [{ kind: "watchdog", title: "Only their watchdogs" } as const] : []),
   ];
   let last = answers.fencing;

@@ -11,7 +11,7 @@ import {
   roleText,
   serviceCondition,
 } from "@bulkhead/api/conditions";
-import { outputText } from "@bulkhead/core/fleet";
+import { outputText, shellWord } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
 import type { FailoverRecord, ResourceView } from "@bulkhead/core/mscs";
 import { serviceId } from "@bulkhead/core/services";
@@ -309,7 +309,7 @@ export function driftText({ cluster, lines, foreign }: DriftAnswer): string {
     rows.length === 0
       ? []
       : [
-          `Undo these changes with bulkhead mscs revert ${cluster}, or write them to a fleet file with bulkhead mscs drift ${cluster} -o FILE.`,
+          `Undo these changes with bulkhead mscs revert ${shellWord(cluster)}, or write them to a fleet file with bulkhead mscs drift ${shellWord(cluster)} -o FILE.`,
         ];
   const others =
     foreign.length === 0 ? [] : [`Not managed by Bulkhead and left unchanged: ${foreign.join(", ")}`];

@@ -1,6 +1,8 @@
 /** Prints the progress of a patch run, maintenance or drill, until it ends or waits for the admin. */
+
 import { setTimeout as pause } from "node:timers/promises";
 import type { JobView } from "@bulkhead/api";
+import { shellWord } from "@bulkhead/core/fleet";
 import { plural, shortHash } from "@bulkhead/core/format";
 import type { Api } from "../../connect.ts";
 import { Failure, httpStatusOf, toFailure } from "../../failure.ts";
@@ -64,7 +66,7 @@ async function failedOutput(api: Api, { id, steps }: JobView): Promise<string[]>
   if (output === "") return [];
   const lines = output.split("\n").slice(-outputLines);
   return [
-    `The last output of ${node} (bulkhead jobs output ${shortHash(id)} ${node}):`,
+    `The last output of ${node} (bulkhead jobs output ${shellWord(shortHash(id))} ${shellWord(node ?? "NODE")}):`,
     ...lines.map((line) => `  | ${line}`),
     "",
   ];
@@ -72,7 +74,7 @@ async function failedOutput(api: Api, { id, steps }: JobView): Promise<string[]>
 
 function resultText({ state, message, steps, kind, subject, isHeld }: JobView): string {
   if (state === "running" && !isHeld)
-    return `${subject} is ready for your work. When you are done, run: bulkhead maintain ${subject} --done`;
+    return `${subject} is ready for your work. When you are done, run: bulkhead maintain ${shellWord(subject)} --done`;
   const done = steps.filter((step) => step.state === "done").length;
   return (
     message ??

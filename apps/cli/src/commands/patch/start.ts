@@ -2,6 +2,7 @@
 
 import type { JobView } from "@bulkhead/api";
 import type { Refusal } from "@bulkhead/core/fleet";
+import { shellWord } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
 import { defaultSettings, type PatchRequest, zonedTime } from "@bulkhead/core/patching/request";
 import type { Command } from "commander";
@@ -95,10 +96,16 @@ export async function confirmAndStart(
   const { startAt } = plan.request;
   if (startAt !== null || !options.wait) {
     const when = startAt === null ? "has started" : `starts at ${zonedTime(startAt)}`;
-    print(session.json(), job, () => `Job ${id} ${when}. To follow it, run: bulkhead jobs show ${id}`);
+    print(
+      session.json(),
+      job,
+      () => `Job ${id} ${when}. To follow it, run: bulkhead jobs show ${shellWord(id)}`,
+    );
     return null;
   }
   if (!session.json())
-    writeLine(`Job ${id} continues if you press Ctrl-C. To stop it, run: bulkhead jobs cancel ${id}`);
+    writeLine(
+      `Job ${id} continues if you press Ctrl-C. To stop it, run: bulkhead jobs cancel ${shellWord(id)}`,
+    );
   return job;
 }

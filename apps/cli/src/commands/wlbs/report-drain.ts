@@ -9,6 +9,7 @@ import {
   rulesForTarget,
   waitUntilDrained,
 } from "@bulkhead/api/drain-progress";
+import { shellLine } from "@bulkhead/core/fleet";
 import { deployed } from "../../fleet-names.ts";
 import { print } from "../../output.ts";
 import type { Session } from "../../session.ts";
@@ -118,9 +119,9 @@ async function printOpenConnections(
   const open = rows.filter(({ left }) => left > 0).map(({ node, left }) => `${left} on ${node}`);
   if (open.length === 0) return;
   const where = place.host === null ? place.cluster : `${place.cluster}:${place.host}`;
-  const waitCommand = target === null ? `drainstop ${where}` : `drain ${where} ${target}`;
+  const waitCommand = target === null ? ["drainstop", where] : ["drain", where, target];
   writeLine(
-    `Still open: ${open.join(", ")}. To wait for them to close, run: bulkhead wlbs ${waitCommand} --wait`,
+    `Still open: ${open.join(", ")}. To wait for them to close, run: bulkhead wlbs ${shellLine(waitCommand)} --wait`,
     "stderr",
   );
 }

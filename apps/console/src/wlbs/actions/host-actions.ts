@@ -1,6 +1,7 @@
 /** Host actions: when each is available, and the effects listed in its confirmation dialog. */
 
 import type { WlbsCluster, WlbsHost } from "@bulkhead/api/conditions";
+import { shellWord } from "@bulkhead/core/fleet";
 import { count, percent, plural } from "@bulkhead/core/format";
 import { type RuleVerb, type WlbsActionVerb, wlbsActionVerbs, wlbsCommand } from "@bulkhead/core/wlbs";
 import { disruptive, disruptiveFirst, type Effect, formatList, harmless } from "../../actions/effect.ts";
@@ -24,7 +25,7 @@ export function hostVerbLabel(verb: HostVerb, isAll: boolean): string {
 export function blockedBy(verb: HostVerb, host: WlbsHost): string | null {
   const { node, status } = host;
   if (!host.online)
-    return `${node} is not connected. Run this on the machine itself: bulkhead-agent wlbs ${verb}`;
+    return `${node} is not connected. Run this on the machine itself: bulkhead-agent wlbs ${shellWord(verb)}`;
   if (!status) return `${node} has not reported its state yet.`;
   const { state } = status;
   if (verb === "reload") return null;

@@ -1,7 +1,7 @@
 /** Port rule actions: when each is available, and the effects listed in its confirmation dialog. */
 
 import type { WlbsCluster, WlbsHost, WlbsRule } from "@bulkhead/api/conditions";
-import { serviceId, serviceList } from "@bulkhead/core/fleet";
+import { serviceId, serviceList, shellWord } from "@bulkhead/core/fleet";
 import { plural } from "@bulkhead/core/format";
 import { type RuleVerb, wlbsCommand } from "@bulkhead/core/wlbs";
 import { disruptive, disruptiveFirst, type Effect, formatList, harmless } from "../../actions/effect.ts";
@@ -22,7 +22,7 @@ export function ruleBlockedBy(verb: RuleVerb, rule: WlbsRule, host: WlbsHost): s
   const { node, status } = host;
   if (rule.mode === "disabled") return "The rule is disabled in the fleet file. Change its mode there.";
   if (!host.online)
-    return `${node} is not connected. Run this on the machine itself: bulkhead-agent wlbs ${verb} ${ruleTarget(rule)}`;
+    return `${node} is not connected. Run this on the machine itself: bulkhead-agent wlbs ${shellWord(verb)} ${shellWord(ruleTarget(rule))}`;
   if (status?.state === "stopped" || status?.state === "suspended")
     return `${node} is ${status.state}. Start it first.`;
   if (status?.state === "draining") return `${node} is draining all of its rules. Start it first.`;

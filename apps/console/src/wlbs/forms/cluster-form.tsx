@@ -1,5 +1,6 @@
 /** The forms for a cluster. A new one gets its hosts, virtual IP and first port rule at once. */
 
+import { addressOf, dedicatedAddress, hostsMax } from "@bulkhead/core/draft/cluster-edits";
 import { cidrText, fullAddress, type Machine, machinesNamed, timersFor } from "@bulkhead/core/draft/machines";
 import { mapAt, type PlainMap, setAt } from "@bulkhead/core/draft/plain-data";
 import { formatList, onlyFields } from "@bulkhead/core/fleet";
@@ -15,7 +16,6 @@ import { AddressField } from "../../forms/network-fields.tsx";
 import { MoreSettings, SettingFields } from "../../forms/setting-field.tsx";
 import { type Settings, toFileValues, toFormValues } from "../../forms/settings.ts";
 import { useSuggestion } from "../../forms/use-suggestion.ts";
-import { addressOf, dedicatedAddress, hostsMax } from "./cluster-edits.ts";
 import { PortFields, ProbeSection } from "./rule-sections.tsx";
 import { checkRule, firstRuleName, newRule, type RuleValues, ruleFile, ruleValues } from "./rule-values.ts";
 

@@ -1,11 +1,10 @@
 /** Routes to the forms for clusters, hosts, virtual IPs and port rules. */
 
+import { addressOf, rulesOf } from "@bulkhead/core/draft/cluster-edits";
 import { listAt, mapAt, plainAt } from "@bulkhead/core/draft/plain-data";
 import { findName } from "@bulkhead/core/fleet";
-import { rulesOf } from "../../fleet-file/cluster-rules.ts";
 import { FormPage, NotInFile, useOpenedDraft } from "../../forms/form-page.tsx";
 import { useSearchParams } from "../../navigation.ts";
-import { addressOf } from "./cluster-edits.ts";
 import { ClusterForm, NewClusterForm } from "./cluster-form.tsx";
 import { HostForm } from "./host-form.tsx";
 import { RemoveHostForm } from "./remove-host-form.tsx";

@@ -1,5 +1,6 @@
 /** The form for a cluster's host. Its addresses and interfaces come from the machine's inventory. */
 
+import { addressOf, dedicatedAddress, firstFree, withNewHost } from "@bulkhead/core/draft/cluster-edits";
 import { cidrText, machinesNamed } from "@bulkhead/core/draft/machines";
 import { entriesAt, listAt, mapAt, setAt, textAt } from "@bulkhead/core/draft/plain-data";
 import { type Field, isIpv4, onlyFields, policyFields } from "@bulkhead/core/fleet";
@@ -15,7 +16,6 @@ import { SettingFields } from "../../forms/setting-field.tsx";
 import { type Settings, toFileValues, toFormValues } from "../../forms/settings.ts";
 import { validateField } from "../../forms/validators.ts";
 import { wlbsFormPath } from "../../paths.ts";
-import { addressOf, dedicatedAddress, firstFree, withNewHost } from "./cluster-edits.ts";
 
 const [id, dedicatedIp] = onlyFields(hostFields, "id", "dedicatedIp") as Field[] as [Field, Field];
 

@@ -1,5 +1,6 @@
 /** Removes a host from its cluster and from the rules that name it, and offers to drain it first. */
 import type { WlbsCluster, WlbsHost } from "@bulkhead/api/conditions";
+import { rulesNamingHost, rulesWithoutWeight, withoutHost } from "@bulkhead/core/draft/cluster-edits";
 import { mapAt, setAt } from "@bulkhead/core/draft/plain-data";
 import { formatList, isSameName } from "@bulkhead/core/fleet";
 import { plural } from "@bulkhead/core/format";
@@ -16,7 +17,6 @@ import type { Action } from "../actions/action.ts";
 import { ActionDialog } from "../actions/action-dialog.tsx";
 import { drainProgress } from "../actions/drain-progress.ts";
 import { blockedBy, hostAction } from "../actions/host-actions.ts";
-import { rulesNamingHost, rulesWithoutWeight, withoutHost } from "./cluster-edits.ts";
 
 export function RemoveHostForm({ cluster, name }: { cluster: string; name: string }) {
   const { file } = useOpenedDraft();

@@ -1,17 +1,16 @@
 /** The form for a port rule, and the shorter one for only its weights or priorities. */
 
+import { addressOf, rulesOf } from "@bulkhead/core/draft/cluster-edits";
 import { entriesAt, listAt, mapAt, setAt } from "@bulkhead/core/draft/plain-data";
 import { inSentence, onlyFields, policyFields, serviceId } from "@bulkhead/core/fleet";
 import { ruleFields } from "@bulkhead/core/wlbs";
 import { useForm } from "react-hook-form";
-import { rulesOf } from "../../fleet-file/cluster-rules.ts";
 import { withOutput } from "../../forms/edit.ts";
 import { FormSection, FormSelect } from "../../forms/fields.tsx";
 import { FormLayout } from "../../forms/form-layout.tsx";
 import { useOpenedDraft } from "../../forms/form-page.tsx";
 import { NameField } from "../../forms/name-field.tsx";
 import { MoreSettings, SettingFields } from "../../forms/setting-field.tsx";
-import { addressOf } from "./cluster-edits.ts";
 import { HookSection, LoadSection, PortFields, ProbeSection } from "./rule-sections.tsx";
 import { appliesInMode, checkRule, newRule, type RuleValues, ruleFile, ruleValues } from "./rule-values.ts";
 

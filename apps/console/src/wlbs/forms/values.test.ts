@@ -1,20 +1,20 @@
 /** The front tier's forms write only what was chosen, and keep the port rules consistent. */
 
-import { entriesAt, omitUndefined, type PlainMap } from "@bulkhead/core/draft/plain-data";
-import { clusterFields } from "@bulkhead/core/wlbs";
-import { expect, test } from "vitest";
-import { rulesOf } from "../../fleet-file/cluster-rules.ts";
-import { withOutput } from "../../forms/edit.ts";
-import { toFileValues, toFormValues } from "../../forms/settings.ts";
-import { validateField } from "../../forms/validators.ts";
 import {
   rulesNamingHost,
+  rulesOf,
   rulesWithoutWeight,
   withNewHost,
   withoutHost,
   withoutVip,
   withVip,
-} from "./cluster-edits.ts";
+} from "@bulkhead/core/draft/cluster-edits";
+import { entriesAt, omitUndefined, type PlainMap } from "@bulkhead/core/draft/plain-data";
+import { clusterFields } from "@bulkhead/core/wlbs";
+import { expect, test } from "vitest";
+import { withOutput } from "../../forms/edit.ts";
+import { toFileValues, toFormValues } from "../../forms/settings.ts";
+import { validateField } from "../../forms/validators.ts";
 import { checkRule, ruleFile, ruleValues, validateOverlap } from "./rule-values.ts";
 
 const rules = {

@@ -1,5 +1,6 @@
 /** The form for one of a cluster's virtual IPs. */
 
+import { addressOf, rulesForVip, withoutVip, withVip } from "@bulkhead/core/draft/cluster-edits";
 import { fullAddress, machinesNamed } from "@bulkhead/core/draft/machines";
 import { listAt, mapAt, setAt } from "@bulkhead/core/draft/plain-data";
 import { formatList } from "@bulkhead/core/fleet";
@@ -8,7 +9,6 @@ import { useForm } from "react-hook-form";
 import { FormLayout } from "../../forms/form-layout.tsx";
 import { useOpenedDraft } from "../../forms/form-page.tsx";
 import { AddressField } from "../../forms/network-fields.tsx";
-import { addressOf, rulesForVip, withoutVip, withVip } from "./cluster-edits.ts";
 
 /** @param vip As written in the fleet file, or null for a new one. */
 export function VipForm({ cluster, vip }: { cluster: string; vip: string | null }) {

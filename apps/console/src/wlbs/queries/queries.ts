@@ -1,7 +1,7 @@
 /** The read-only queries that can be sent to a cluster's hosts. */
 
 import type { WlbsCluster, WlbsHost, WlbsRule } from "@bulkhead/api/conditions";
-import { sentence, serviceId } from "@bulkhead/core/fleet";
+import { sentence, serviceId, shellLine } from "@bulkhead/core/fleet";
 import { type WlbsQueryVerb, type WlbsVerb, wlbsCommand } from "@bulkhead/core/wlbs";
 import { ruleText } from "../rules/rule-ports.ts";
 import { ruleTarget } from "../rules/rule-text.ts";
@@ -32,10 +32,10 @@ export function queryBlockedBy(verb: WlbsQueryVerb, hosts: readonly Pick<WlbsHos
   if (hosts.some(({ online }) => online)) return null;
   const [host] = hosts;
   if (!host) return "The cluster has no hosts.";
-  const target = verb === "queryport" ? " all" : "";
+  const words = verb === "queryport" ? [verb, "all"] : [verb];
   return hosts.length > 1
-    ? `No hosts are connected. Run this on one of the machines: bulkhead-agent wlbs ${verb}${target}`
-    : `${host.node} is not connected. Run this on the machine itself: bulkhead-agent wlbs ${verb}${target}`;
+    ? `No hosts are connected. Run this on one of the machines: bulkhead-agent wlbs ${shellLine(words)}`
+    : `${host.node} is not connected. Run this on the machine itself: bulkhead-agent wlbs ${shellLine(words)}`;
 }
 
 /** @param host Null queries all hosts in parallel. */

@@ -2,6 +2,7 @@
  * Rolls a deployment out to one cluster or pair, wave by wave: sends the bundles, waits until they are accepted and the nodes are
  * healthy, and watches the services. It halts at the first refusal, timeout or harm. A lane is one step of the deployment's job.
  */
+
 import type { WatchResult } from "@bulkhead/core/deployments";
 import { releasedLagMs } from "@bulkhead/core/evidence";
 import { getOwn, type Message, paragraph, verbatim } from "@bulkhead/core/fleet";
@@ -16,6 +17,7 @@ import type { AgentHub } from "../nodes/links/hub.ts";
 import type { NewestBundles } from "../nodes/newest-bundles.ts";
 import type { BundleRow, Delivery } from "./delivery.ts";
 import { coordinatorOf, healthProblem, pendingLinks, runsPacemaker } from "./health.ts";
+import { type LeavingDatabase, leavingDatabases } from "./leaving-databases.ts";
 import { type Goal, say } from "./messages.ts";
 import { acceptedPolicy, hasPreviousBundle } from "./node-progress.ts";
 import { inputOf, laneDataOf, type Restoration } from "./rollout-job.ts";
@@ -69,6 +71,7 @@ export class LaneRun {
   readonly #watch: ServiceWatch;
   /** Nodes that were already unhealthy and only get the wall's address lists. */
   #exempt: ReadonlySet<string> = new Set();
+  #leaving: LeavingDatabase[] = [];
 
   constructor(options: LaneOptions) {
     this.#options = options;
@@ -88,7 +91,12 @@ export class LaneRun {
       .filter(({ isNotable }) => isNotable)
       .toSorted((a, b) => Number(b.isFailure) - Number(a.isFailure))
       .map(({ text }, index) => (index === 0 && !halt ? say("after-colon", text) : verbatim(text)));
-    const parts = halt ? [halt.message, ...notes] : notes;
+    const left = this.#leaving.filter(
+      ({ primary, replica }) => this.#hasAccepted(primary) && this.#hasAccepted(replica),
+    );
+    const parts = halt
+      ? [halt.message, ...notes]
+      : [...notes, ...left.map((one) => say("database-left", one))];
     const state = halt?.state ?? (services.some(({ isFailure }) => isFailure) ? "failed" : "done");
     const result: LaneResult = { state, services, ...(parts.length > 0 && { message: paragraph(...parts) }) };
     if (!harm) return result;
@@ -101,6 +109,11 @@ export class LaneRun {
   onStatus(node: string): void {
     const row = this.#rows.get(node);
     if (row && this.#isApplied(row)) this.#watch.update([node]);
+  }
+
+  #hasAccepted(node: string): boolean {
+    const row = this.#rows.get(node);
+    return row !== undefined && this.#options.delivery.response(row)?.accepted === true;
   }
 
   /** True as soon as the node has accepted the bundle, whereas its response counts only once it is stored. */
@@ -287,7 +300,10 @@ export class LaneRun {
       await this.#waitFor(() => (members.some(isRunning) ? [] : members), "report", reconnectWithinMs);
     const begun = [...this.#rows.values()].filter(({ state }) => state !== "waiting" && state !== "offline");
     const lane = { title: step.name, cluster, nodes };
+    const released = nodes.filter((node) => getOwn(plan.policies, node)?.service === "none");
+    this.#leaving = leavingDatabases(released, live, clock.nowMs());
     return wavesOf(plan, lane, {
+      leavingReplicas: this.#leaving.map(({ replica }) => replica),
       isOnline: (node) => hub.isOnline(node),
       isHealthy: (node) => this.#problems([node], "wlbs").length === 0,
       runsPacemaker: isRunning,

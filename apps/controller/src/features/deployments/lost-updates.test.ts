@@ -96,3 +96,19 @@ it("asks for confirmation at a terminal before undoing another user's deployment
   });
   expect((await current()).yaml).toBe(theirs);
 });
+
+it("a file that follows a fresh export undoes nothing unawares, but an older one still does", async () => {
+  const [older, edited] = ["older.yaml", "edited.yaml"].map((name) => join(story.rig.dataDir, name)) as [
+    string,
+    string,
+  ];
+  const warnings = async (file: string) =>
+    (await bulkhead(["plan", "-f", file])).out.match(/would undo what/g) ?? [];
+  await writeFile(older, first);
+  const exported = await bulkhead(["export"]);
+  expect(exported.out).toBe(theirs.trimEnd());
+  await writeFile(edited, first);
+  expect([await warnings(edited), await warnings(older)]).toEqual([[], ["would undo what"]]);
+  await story.rig.deploy(both);
+  expect(await warnings(edited)).toEqual(["would undo what"]);
+});

@@ -12,6 +12,7 @@ import { pendingLinksFix } from "@bulkhead/core/mscs";
 import type { JobStepRow } from "@bulkhead/db";
 import { jobLabel, type LockHolder } from "../jobs/job-kind.ts";
 import type { BundleResult } from "../nodes/links/hub.ts";
+import type { LeavingDatabase } from "./leaving-databases.ts";
 import type { Restoration } from "./rollout-job.ts";
 
 /** A condition that a lane waits for. */
@@ -54,6 +55,8 @@ export const say = defineMessages({
     `the groups keep running, but the new heartbeat networks are not in use after ${ms / 1000} s. ${cause}. ${pendingLinksFix}`,
   unconfirmed: (nodes: string[]) =>
     `unconfirmed, because ${formatList(nodes)} did not report the change. Check bulkhead problems, then apply again.`,
+  "database-left": ({ service, primary, replica }: LeavingDatabase) =>
+    `${primary} has the current data of ${service}, and the copy on ${replica} is older. Both would start read-only. To run the database alone, delete standby.signal in its data directory on ${primary}, enable and start PostgreSQL's own service, and run SELECT pg_drop_replication_slot('bulkhead').`,
 
   // A node's health.
   silent: (node: string) => `${node} is not reporting`,

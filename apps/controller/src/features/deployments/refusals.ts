@@ -87,8 +87,8 @@ export function revertWarning({ places, by, at }: RevertedChanges): Refusal {
     severity: "warn",
     objects: places.slice(0, 6).map((name) => ({ kind: "fleet", name })),
     message: `This file would undo what ${formatList(by)} deployed: ${formatList(places)}`,
-    reason: `It is based on an earlier revision. The last deployment since then was at ${utcTime(at)}.`,
-    cure: "To keep both changes, apply with --merge, or export the fleet file again and redo your change there.",
+    reason: `It has the settings of an earlier revision there. The last deployment since then was at ${utcTime(at)}.`,
+    cure: "If you mean to undo that, ignore this warning. To keep both changes, apply with --merge, or export the fleet file again and redo your change there.",
   };
 }
 

@@ -1,7 +1,7 @@
 /** Builds the fleet file that reverts one deployment and keeps everything that was deployed since. */
 import type { UndoFile } from "@bulkhead/api";
 import { changedClusters } from "@bulkhead/core/deployments";
-import { formatList, getOwn, isSameJson, type Refusal } from "@bulkhead/core/fleet";
+import { formatList, getOwn, isSameJson, type Refusal, shellWord } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
 import type { Db, DeploymentRow } from "@bulkhead/db";
 import type { FleetCache } from "../../base/fleet-cache.ts";
@@ -39,7 +39,7 @@ export async function undoFile(
   if (conflicts.length > 0)
     return refuse(
       `A later deployment changed the same settings: ${formatList(conflicts.map(({ path }) => path))}.`,
-      `Undo the later deployment first, or edit the fleet file.${previous ? ` To discard all later changes too, run: bulkhead restore ${shortHash(previous.id)}` : ""}`,
+      `Undo the later deployment first, or edit the fleet file.${previous ? ` To discard all later changes too, run: bulkhead restore ${shellWord(shortHash(previous.id))}` : ""}`,
     );
   const yaml = await inThread("mergedText", texts, versions);
   const merged = await intentOf(yaml);

@@ -44,6 +44,8 @@ export interface NodeStates {
   begun: ReadonlySet<string>;
   /** The pair's DC. Its agent writes a new policy to the CIB at once, whereas the other one first waits for it. */
   coordinator?: string | null;
+  /** The replicas of removed pairs. They stop first, so that none takes over from its primary at the last moment. */
+  leavingReplicas?: readonly string[];
   /** All hosts get the policy at once. */
   skipsCanary?: boolean;
 }
@@ -86,8 +88,13 @@ export function wavesOf(plan: Plan, lane: Lane, states: NodeStates): Wave[] {
       .map((policy) => (policy?.service === "mscs" ? policy.mscs.tokenMs : 0)),
   );
   const { witnessDeployment, nodeDeployment } = pairTimeLimits(tokenMs);
+  const isFirst = (node: string): boolean => states.leavingReplicas?.includes(node) ?? false;
   return [
-    wave("none", having("none")),
+    wave("none", having("none").filter(isFirst)),
+    wave(
+      "none",
+      having("none").filter((node) => !isFirst(node)),
+    ),
     { ...wave("witness", having("witness")), acceptWithinMs: witnessDeployment },
     ...pairWaves(plan, { ...lane, nodes: having("mscs") }, states).map((each) => ({
       ...each,

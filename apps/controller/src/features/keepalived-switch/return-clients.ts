@@ -1,5 +1,7 @@
 /** After a switch, moves each rule without failback to the host that was its master, by briefly draining it on the others. */
+
 import { setTimeout as pause } from "node:timers/promises";
+import { shellWord } from "@bulkhead/core/fleet";
 import { formatRuleTarget, type PortRule, type SwitchPlan, type WlbsPolicy } from "@bulkhead/core/wlbs";
 import { hostReports } from "../../base/reports/host-reports.ts";
 import type { SwitchServices } from "./inspect.ts";
@@ -49,7 +51,7 @@ async function moveRule(
     const { code } = await send(node, "wlbs.enable");
     if (code !== "ok" && code !== "already")
       warnings.push(
-        `${node} cannot take over ${policy.cluster}/${rule.name}. Run bulkhead wlbs enable ${policy.cluster}:${node} ${target}.`,
+        `${node} cannot take over ${policy.cluster}/${rule.name}. Run bulkhead wlbs enable ${shellWord(policy.cluster)}:${shellWord(node)} ${shellWord(target)}.`,
       );
   }
   return warnings;

@@ -274,6 +274,7 @@ function nodeView(row: NodeRow, policy: NodePolicy | null, live: LiveFleet): Nod
     agentVersion: inventory?.agentVersion ?? "",
     addresses: inventory?.addresses ?? [],
     ...(inventory?.system?.reboot.state === "required" ? { needsReboot: true } : {}),
+    ...(inventory?.preparedAs && { preparedAs: inventory.preparedAs }),
     ...(inventory?.isUninstalled && !entry?.online && { isUninstalled: true }),
     ...(inventory?.system?.platform && { platform: inventory.system.platform }),
     generation: { desired: row.desiredGeneration, applied: row.appliedGeneration },

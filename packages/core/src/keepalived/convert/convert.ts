@@ -1,5 +1,5 @@
 /** Converts the keepalived configurations of several hosts to front clusters, and reports what became of every statement. */
-import { type Cidr, formatList, inSubnet, isIpv4, nameProblem } from "../../fleet/index.ts";
+import { type Cidr, formatList, inSubnet, isIpv4, nameProblem, shellWord } from "../../fleet/index.ts";
 import { secretsUsedBy } from "../../secrets/index.ts";
 import { ImportError } from "../parser/source.ts";
 import { entriesOf, findAll, findLast, type Statement } from "../parser/statements.ts";
@@ -231,7 +231,7 @@ function toCluster(
   };
   for (const secret of secretsUsedBy(cluster.rules))
     report.missing.add(
-      `Secret ${secret}: run bulkhead secrets set ${secret} --cluster ${cluster.name}. If the value is no secret, write it in its place.`,
+      `Secret ${secret}: run bulkhead secrets set ${shellWord(secret)} --cluster ${shellWord(cluster.name)}. If the value is no secret, write it in its place.`,
     );
   for (const [what, { length }] of [
     ["virtual IPs", addresses],

@@ -1,6 +1,6 @@
 /** Checks that the cluster software runs this pair with quorum, and that nothing else starts its services. */
 
-import { defineMessages, type Message } from "../../fleet/index.ts";
+import { defineMessages, type Message, shellLine, shellWord } from "../../fleet/index.ts";
 import { tokenMsMin } from "../timing-fields.ts";
 import type { MscsPolicy } from "../types.ts";
 import type { Inspection } from "../validation/facts.ts";
@@ -47,7 +47,7 @@ const say = defineMessages({
   "other-pair": (node: string, pair: string) =>
     failed(
       `The node is already running pair ${pair}.`,
-      `Adopt ${pair} (bulkhead mscs adopt ${node}), or use another machine.`,
+      `Adopt ${pair} (bulkhead mscs adopt ${shellWord(node)}), or use another machine.`,
     ),
   "no-systemd": () => notApplicable("The node has no systemd."),
   "units-disabled": (units: { unit: string }[]) =>
@@ -55,7 +55,7 @@ const say = defineMessages({
   "units-enabled": (node: string, units: string[]) =>
     failed(
       units.map((unit) => `${unit} is enabled.`),
-      `On ${node}, run systemctl disable ${units.join(" ")}. This changes only what starts at boot, and stops nothing.`,
+      `On ${node}, run systemctl disable ${shellLine(units)}. This changes only what starts at boot, and stops nothing.`,
       units,
     ),
 });

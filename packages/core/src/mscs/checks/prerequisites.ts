@@ -1,6 +1,6 @@
 /** Checks that each node has what it needs to start the groups and to fence its peer. */
 
-import { defineMessages, render } from "../../fleet/index.ts";
+import { defineMessages, render, shellWord } from "../../fleet/index.ts";
 import type { ClusterView } from "../live/view.ts";
 import { possibleOwnersOf } from "../pacemaker/compile-group.ts";
 import type { Obstacle, ServiceFact } from "../readiness/facts.ts";
@@ -68,19 +68,19 @@ const say = defineMessages({
   }),
   "user-not-owner": (service: NodeService, data: DataDirectory) => ({
     text: ownerText(service, data),
-    fix: `${whileStopped(service)} usermod -u ${data.uid} ${service.user}, then chown its local files`,
+    fix: `${whileStopped(service)} usermod -u ${shellWord(data.uid)} ${shellWord(service.user)}, then chown its local files`,
   }),
   "wrong-owner": (service: NodeService, data: DataDirectory, holder: string) => ({
     text: ownerText(service, data),
-    fix: `On ${holder}: chown -R ${service.user}: ${data.path}`,
+    fix: `On ${holder}: chown -R ${shellWord(service.user)}: ${shellWord(data.path)}`,
   }),
   "uids-differ": (service: NodeService, model: NodeService) => ({
     text: `User ${service.user} has UID ${service.uid} on ${service.node} and UID ${model.uid} on ${model.node}`,
-    fix: `${whileStopped(service)} usermod -u ${model.uid} ${service.user}, then chown its local files`,
+    fix: `${whileStopped(service)} usermod -u ${shellWord(model.uid)} ${shellWord(service.user)}, then chown its local files`,
   }),
   "gids-differ": (service: NodeService, model: NodeService) => ({
     text: `User ${service.user} has GID ${service.gid} on ${service.node} and GID ${model.gid} on ${model.node}`,
-    fix: `${whileStopped(service)} groupmod -g ${model.gid} $(id -gn ${service.user}), then chgrp its local files`,
+    fix: `${whileStopped(service)} groupmod -g ${shellWord(model.gid)} $(id -gn ${service.user}), then chgrp its local files`,
   }),
   "versions-differ": ({ node, version }: NodeService, model: NodeService, wanted: string) => {
     const other = model.data?.version ? `${model.data.path} was created by` : `${model.node} has`;

@@ -1,6 +1,6 @@
 /** Storage tests of a pair's validation: both nodes see the same shared disks, and nothing else mounts them. */
 
-import { defineMessages } from "../../fleet/index.ts";
+import { defineMessages, shellWord } from "../../fleet/index.ts";
 import { isDrbdDevice } from "../resources/drbd.ts";
 import type { MscsResource } from "../types.ts";
 import { type Inspection, onNodes, resourcesOf } from "../validation/facts.ts";
@@ -62,7 +62,7 @@ const say = defineMessages({
     failed(
       `The disk contains ${found ?? "no file system"}.`,
       found === null
-        ? `Check that this is the right device (lsblk -f). Only if the disk is new and has no partitions, run mkfs -t ${fs} ${device} on one node. This erases the disk.`
+        ? `Check that this is the right device (lsblk -f). Only if the disk is new and has no partitions, run mkfs -t ${shellWord(fs)} ${shellWord(device)} on one node. This erases the disk.`
         : `Set fs: ${found} in the fleet file, or correct the device if this is the wrong disk.`,
       [`${found}`],
     ),

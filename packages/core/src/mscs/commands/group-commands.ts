@@ -1,5 +1,12 @@
 /** The destinations, checks and consequences of commands to groups and resources. */
-import { defineMessages, type Message, render, serviceId, serviceList } from "../../fleet/index.ts";
+import {
+  defineMessages,
+  type Message,
+  render,
+  serviceId,
+  serviceList,
+  shellWord,
+} from "../../fleet/index.ts";
 import { isOwnerless, nodesRunning } from "../live/instances.ts";
 import type { MscsGroup, MscsResource } from "../types.ts";
 import type { CommandContext, CommandRefusal, ConsequenceContext, RulesByVerb } from "./context.ts";
@@ -11,7 +18,7 @@ const say = defineMessages({
   ownerless: (pair: string, service: string) => ({
     message: `Group ${service} runs on both nodes`,
     reason: "It has no owner, so there is nothing to move.",
-    cure: `To stop it on one node, drain that node: bulkhead mscs pause ${pair}:NODE --drain.`,
+    cure: `To stop it on one node, drain that node: bulkhead mscs pause ${shellWord(pair)}:NODE --drain.`,
   }),
   "no-preferred-owner": (service: string) => ({
     message: `Group ${service} has no preferred owner`,

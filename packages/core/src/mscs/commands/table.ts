@@ -5,6 +5,9 @@
 import { serviceId } from "../../fleet/index.ts";
 import type { FailoverCause } from "../history/failovers.ts";
 
+/** As a pair's view names it. */
+export const replicatedPostgresqlAgent = "ocf:bulkhead:replicated-postgresql";
+
 export type MscsObjectKind = "group" | "resource" | "node" | "pair";
 
 export type CommandIcon =
@@ -139,7 +142,7 @@ const commandSpecs = {
     cause: "online-ordered",
     event: ["promote a replica of % by force", "promoted a replica of % by force"],
     menu: { label: "Promote by force", icon: "up" },
-    agent: "ocf:bulkhead:replicated-postgresql",
+    agent: replicatedPostgresqlAgent,
     isTyped: true,
     toHelp: "the node to promote, if both have data",
   },
@@ -151,7 +154,7 @@ const commandSpecs = {
     confirm: "confirm that the pair is not protected until the copy is complete",
     event: ["copy the replica of % again", "copied the replica of % again"],
     menu: { label: "Copy replica again", icon: "copy" },
-    agent: "ocf:bulkhead:replicated-postgresql",
+    agent: replicatedPostgresqlAgent,
     deadlineS: () => Number.POSITIVE_INFINITY,
   },
   pause: {

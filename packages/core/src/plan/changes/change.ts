@@ -108,7 +108,11 @@ export const networkText = ({ subnet, role, link }: Network): string =>
 const runsTexts = { one: "", both: " on both nodes", replicated: " with a primary and a replica" };
 
 function resourceList({ resources }: MscsGroup): string {
-  return resources.length === 0 ? "no resources" : resources.map(({ name }) => name).join(", ");
+  return resources.length === 0
+    ? "no resources"
+    : resources
+        .map((one) => (one.type === "ipAddress" ? `${one.name} (${one.address})` : one.name))
+        .join(", ");
 }
 
 function newRole(policy: NodePolicy): string {
@@ -116,12 +120,19 @@ function newRole(policy: NodePolicy): string {
     case "wlbs":
       return `joins WLBS cluster ${policy.wlbs.cluster} with virtual ${vipList(policy.wlbs.vips)}`;
     case "mscs":
-      return `becomes a node of MSCS pair ${policy.mscs.cluster}`;
+      return `becomes a node of MSCS pair ${policy.mscs.cluster}${groupAddresses(policy.mscs)}`;
     case "witness":
       return `becomes the witness of ${pairsText(policy.witness)}`;
     case "none":
       return "no longer has a service";
   }
+}
+
+function groupAddresses({ groups }: MscsPolicy): string {
+  const places = groups.flatMap(({ name, resources }) =>
+    resources.flatMap((one) => (one.type === "ipAddress" ? `${name} at ${one.address}` : [])),
+  );
+  return places.length === 0 ? "" : ` with ${places.join(", ")}`;
 }
 
 function formerRole(policy: Exclude<NodePolicy, { service: "none" }>): string {

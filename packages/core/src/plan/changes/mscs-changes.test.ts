@@ -55,7 +55,7 @@ describe("mscsChanges", () => {
   it("describes added and removed groups", () => {
     expect(changed({ groups: [sampleGroup({ name: "mail", resources: [] })] })).toEqual([
       "group data/mail is added with no resources",
-      "group data/sql is removed: disk, ip, db stop",
+      "group data/sql is removed: disk, ip (10.77.0.50), db stop",
     ]);
   });
 

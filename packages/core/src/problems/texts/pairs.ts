@@ -1,7 +1,7 @@
 /** The texts of the problems of a pair. */
 import { fixTo, fixWith } from "../../fixes/fix.ts";
 import type { FixAction } from "../../fixes/fix-action.ts";
-import { formatList, withPeriod } from "../../fleet/index.ts";
+import { formatList, shellWord, withPeriod } from "../../fleet/index.ts";
 import { plural } from "../../format/format.ts";
 import { lagText } from "../../mscs/live/instances.ts";
 import type { InstanceView } from "../../mscs/live/view.ts";
@@ -74,7 +74,7 @@ export const pairTexts = {
   }),
   "group-not-online": ({ cluster, group, state }: OfPair & { group: string; state: string }) => ({
     message: `Group ${group} is not in the fleet file, and its state is ${state}.`,
-    fix: `Check its resources with bulkhead mscs groups ${cluster}.`,
+    fix: `Check its resources with bulkhead mscs groups ${shellWord(cluster)}.`,
   }),
   "resource-warning": ({ group, resource, node, text }: OfResource & { node?: string; text: string }) => ({
     message: withPeriod(`${group}/${resource}${node ? ` on ${node}` : ""}: ${text}`),

@@ -1,5 +1,5 @@
 /** Checks from outside that clients can reach the groups that a command has moved, and moves them back otherwise. */
-import { errorText } from "@bulkhead/core/fleet";
+import { errorText, shellWord } from "@bulkhead/core/fleet";
 import type { MscsPolicy, PairCommand } from "@bulkhead/core/mscs";
 import {
   failedMoves,
@@ -44,7 +44,7 @@ async function review(
   const { policy, order } = move;
   const failed = await firstOf(options, () => failedMoves(before, verifier.of(policy.cluster)));
   if (!failed)
-    return `The move has finished, but no outside check has confirmed it. Run bulkhead status ${policy.cluster}.`;
+    return `The move has finished, but no outside check has confirmed it. Run bulkhead status ${shellWord(policy.cluster)}.`;
   const [first] = failed;
   if (!first) return null;
   const services = verifier

@@ -13,9 +13,12 @@ import {
   needsFencing,
   peerOf,
   postgresProblems,
+  roleOfNodes,
 } from "@bulkhead/core/mscs";
 import {
   createProblem,
+  type Fix,
+  fixWith,
   type PairCode,
   type Problem,
   type ProblemFacts,
@@ -174,7 +177,8 @@ function resourceProblems(
 }
 
 /** Gaps that are only warnings either describe how the pair was built, or are reported as network problems. */
-function protectionProblems(gap: Gap, { services }: PairFacts, best: ReportedView): Draft[] {
+function protectionProblems(gap: Gap, facts: PairFacts, best: ReportedView): Draft[] {
+  const { services } = facts;
   const { level, key: topic, isConsequence, missing, node, outlook, cause, fix = "", repair } = gap;
   if (level === "warning" || isConsequence) return [];
   const [text, parts] = [gapText(gap), { message: withPeriod(cause), fix: withPeriod(fix), repair }];
@@ -198,8 +202,19 @@ function protectionProblems(gap: Gap, { services }: PairFacts, best: ReportedVie
       ...((isDown || isUnclean || view.witness.votes === false) && { concerns: missing }),
       message,
       ...(isDown && { fix: `Check ${missing} and start it again.` }),
+      ...((isDown || (missing === facts.policy.witness?.node && view.witness.votes === false)) &&
+        replacementFix(missing, facts)),
     },
   ];
+}
+
+/** Only while all groups serve, because a lost node may otherwise have the only copy of some data. */
+function replacementFix(node: string, { policy, live, services }: PairFacts): Fix | undefined {
+  const own = services.filter(({ cluster }) => cluster === policy.cluster);
+  if (live.get(node)?.online || own.some(({ state }) => state !== "up" && state !== "degraded"))
+    return undefined;
+  const role = node === policy.witness?.node ? "witness" : roleOfNodes(policy.groups);
+  return fixWith`Check ${node} and start it again. If the machine is gone for good, ${{ kind: "replaceMachine", node, role }}.`;
 }
 
 function networkProblems({ name, state }: ClusterView["networks"][number]): Draft[] {

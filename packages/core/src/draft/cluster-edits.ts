@@ -1,6 +1,8 @@
 /** Edits of a cluster's hosts and virtual IPs, together with the port rules that name them. */
 
-import { addressNextTo, type Machine, type OwnAddress } from "@bulkhead/core/draft/machines";
+import { canonicalAddress, isIpv4, isSameName, onlyFields, parseCidr } from "../fleet/index.ts";
+import { clusterFields } from "../wlbs/index.ts";
+import { addressNextTo, type Machine, type OwnAddress } from "./machines.ts";
 import {
   entriesAt,
   listAt,
@@ -10,11 +12,14 @@ import {
   setAt,
   textAt,
   unlessEmpty,
-} from "@bulkhead/core/draft/plain-data";
-import { canonicalAddress, isIpv4, isSameName, parseCidr } from "@bulkhead/core/fleet";
-import { rulesOf } from "../../fleet-file/cluster-rules.ts";
+} from "./plain-data.ts";
 
 export const hostsMax = 32;
+
+/** A cluster without `rules` has the default rule. */
+export function rulesOf(cluster: PlainMap): PlainMap {
+  return mapAt(plainAt(cluster, "rules") ?? onlyFields(clusterFields, "rules")[0]?.fallback);
+}
 
 /** The machine's IPv4 address on the interface that is in the same subnet as `address`. */
 export function dedicatedAddress(machine: Machine, address: string): OwnAddress | undefined {
