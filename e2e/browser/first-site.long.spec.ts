@@ -2,7 +2,7 @@
 
 import { expect, type Page, test } from "@playwright/test";
 import { bareSystem } from "../src/machines/bare-system.ts";
-import { createAdmin, run, startOwnLab, stopOwnLab } from "./own-lab.ts";
+import { createAdmin, powerOff, run, startOwnLab, stopOwnLab } from "./own-lab.ts";
 import { serviceRow } from "./rows.ts";
 
 test.describe.configure({ mode: "serial", timeout: 420_000 });
@@ -119,4 +119,38 @@ test("another service asks for fencing, and tests the device", async () => {
   await submit("Show the plan");
   await applyAndExpectUp("data/nginx");
   expect(await run("client", "curl -fsS http://10.77.0.52/")).toContain("nginx");
+});
+
+test("a third web server joins from its page, which the search finds", async () => {
+  await page.goto("/machines?enrol");
+  await page.getByRole("dialog").getByLabel(/name/i).first().fill("web-3");
+  await field("Role").selectOption("front");
+  await submit("Create token");
+  const install = (await field("Install command").innerText()).replace(
+    "sudo",
+    "BULKHEAD_TOKEN_FILE=/run/token",
+  );
+  const token = await field("Enrollment token").innerText();
+  expect(await run("web-3", `echo ${token} >/run/token; ${install} -s -- --yes`)).toMatch(
+    /Next: .*nodes add web-3/,
+  );
+  await page.goto("/machines?node=web-3");
+  await expect(page.getByText("Prepared as a front host")).toBeVisible();
+  await page.keyboard.press("Control+k");
+  await page.getByPlaceholder("Find a page").fill("add");
+  await expect(page.getByRole("option").first()).toContainText("Add web-3 to web");
+  await page.keyboard.press("Escape");
+  await follow("Add to web");
+  await expect(button("Show the plan")).toBeVisible(slow);
+  await button("Show the plan").click();
+  await applyAndExpectUp("web/http");
+  expect(await run("web-3", "bulkhead-agent status")).toContain("wlbs (web)");
+});
+
+test("a dead witness's problem offers its replacement", async () => {
+  await powerOff("witness-1");
+  await expect(button("Replace witness-1")).toBeVisible(slow);
+  await button("Replace witness-1").click();
+  await button("Create token").click();
+  await expect(field("Enrollment token")).toContainText(/\.witness$/);
 });

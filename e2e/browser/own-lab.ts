@@ -66,3 +66,9 @@ export async function createAdmin(page: Page): Promise<void> {
   await page.getByLabel("Password").fill(account.password);
   await page.getByRole("button", { name: "Create administrator" }).click();
 }
+
+/** Cuts a machine's power. */
+export async function powerOff(machine: string): Promise<void> {
+  const { code, stderr } = await runProgram(process.execPath, [labProgram, "kill", "--data", data, machine]);
+  expect(code, stderr).toBe(0);
+}

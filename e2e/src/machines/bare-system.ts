@@ -22,8 +22,8 @@ const installPackageDependencies =
 /** The test machines fail at once when they look for a mirror. */
 const withoutMirror = `echo 'Acquire { Retries 0; http::Proxy "http://127.0.0.1:9"; https::Proxy "http://127.0.0.1:9"; };' >"$1/etc/apt/apt.conf.d/zz-offline"`;
 
-/** `variant` is a Debian codename, such as `trixie`, or one of `standIns`. Resolves with the root directory. */
-export function bareSystem(variant: string): Promise<string> {
+/** `variant` is a Debian codename, such as `trixie`, or one of `standIns`. `cached` are further packages that tests can install. Resolves with the root directory. */
+export function bareSystem(variant: string, cached: readonly string[] = []): Promise<string> {
   const standIn = standIns.get(variant);
   const suite = standIn ? "trixie" : variant;
   const distribution = distributionOf(`ID=debian\nVERSION_ID=${suite === "bookworm" ? 12 : 13}`);
@@ -35,6 +35,8 @@ export function bareSystem(variant: string): Promise<string> {
     ...roles.map((role) => installCommandFor(role, suite)),
     installPackageDependencies,
     `${forRoles} openipmi`,
+    // One at a time, because they may conflict.
+    ...cached.map((name) => `apt-get install --no-install-recommends ${name}`),
   ];
   return buildSystem(suite, [
     `--include=${[base, ...(standIn?.packages ?? [])].join()}`,

@@ -334,6 +334,18 @@ export const slices: readonly Slice[] = [
       programs: systemBuilder,
     }),
   ),
+  slice("machines-in-use", "Roles on machines that have their own firewalls and servers", {
+    folder: "machines",
+    files: ["in-use.long"],
+    variant: "trixie",
+    programs: systemBuilder,
+  }),
+  slice("second-day", "Growing, repairing and leaving a site, by what Bulkhead prints", {
+    folder: "machines",
+    files: ["second-day.long"],
+    variant: "trixie",
+    programs: systemBuilder,
+  }),
   {
     name: "console-first-site",
     title: "Roles and New service on bare Debian 13",
