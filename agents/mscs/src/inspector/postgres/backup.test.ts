@@ -20,7 +20,7 @@ it("asks a pgBackRest that refuses root again, with its permission", async () =>
     words.includes("PGBACKREST_ALLOW_ROOT=y")
       ? {
           code: 0,
-          stdout: '[{"backup":[],"db":[],"status":{"code":2,"message":"no valid backups"}}]',
+          stdout: '[{"name":"main","backup":[],"db":[],"status":{"code":2,"message":"no valid backups"}}]',
           stderr: "",
         }
       : { code: 31, stdout: "", stderr: "must not be run as the root user" };
