@@ -31,6 +31,8 @@ export const poolPauses = "pauses of PgBouncer";
 /** The command `mscs.backup`. */
 export const backupChecks = "backup checks";
 
+export { managedDatabases } from "./mscs/databases/fields.ts";
+
 /** All features of this version: those above, and everything that the schema marks as `later`. */
 export const supportedFeatures: readonly string[] = [
   ...new Set([

@@ -10,7 +10,7 @@ const frontUnits = ["bulkhead-drain", "bulkhead-nonlocal-bind"];
 
 /** Bulkhead's own units, the daemons that it runs on such a node, and the units that the fleet file names. */
 export function nodeUnits(policy: NodePolicy | null): string[] {
-  return [...new Set([...agentUnits, ...serviceUnits(policy)].map(fullUnitName))];
+  return [...new Set([...agentUnits, ...serviceUnits(policy), ...backupUnits(policy)].map(fullUnitName))];
 }
 
 /** What an agent lets the controller read. The daemons' logs explain why a first policy could not be applied. */
@@ -40,4 +40,25 @@ function serviceUnits(policy: NodePolicy | null): string[] {
   // For a slice, journalctl would show every unit in it.
   const own = named.filter((unit) => !unit.endsWith(".slice"));
   return ["pacemaker", "corosync", ...(witness ? ["corosync-qdevice"] : []), ...own];
+}
+
+function backupUnits(policy: NodePolicy | null): string[] {
+  const stanzas = policy?.repositories?.map(({ stanza }) => stanza) ?? [];
+  const backups = stanzas.flatMap((stanza) => ["full", "diff"].map((type) => backupUnit(stanza, type)));
+  return stanzas.length > 0 ? ["bulkhead-pgbackrest", ...backups] : [];
+}
+
+export const backupUnit = (stanza: string, type: string): string =>
+  `bulkhead-backup-${stanza}-${type}.service`;
+
+/** PostgreSQL writes to a file instead of the journal. This name stands for it wherever a unit's does. */
+export const serverLogName = (group: string, resource: string): string => `postgresql:${group}.${resource}`;
+
+/** The logs of a node's PostgreSQL servers. */
+export function serverLogs(policy: NodePolicy | null): { name: string; group: string; resource: string }[] {
+  return (policy?.service === "mscs" ? policy.mscs.groups : []).flatMap(({ name: group, resources }) =>
+    resources
+      .filter(({ type }) => type === "postgresql" || type === "replicatedPostgresql")
+      .map(({ name: resource }) => ({ name: serverLogName(group, resource), group, resource })),
+  );
 }

@@ -48,6 +48,7 @@ const patchVerbs = ["patch.check", "patch.start", "patch.status", "patch.reboot"
  * - `keepalived.*`: only for agents that understand `keepalivedSwitch`. `keepalived.inspect` takes `ask`, a list of addresses to
  *   send ARP requests for, separated by spaces. `keepalived.switch` takes `step`. See `keepalived.ts`.
  * - `node.bundle`: returns the applied `BundleEnvelope`. Only for agents whose hello includes `appliedDigest`.
+ * - `node.database`: `request` is a `DatabaseRequest` as JSON. Only for agents that support `managedDatabases`.
  * - `node.inspect`: `query` is a `MachineQuery` as JSON. Returns a `MachineReport`. Only for agents that support `nodeInspection`.
  * - `node.logs`: `query` is a `JournalQuery` as JSON. Returns a `JournalPage`. Only for agents that support `nodeLogs`.
  * - `node.observe`: does nothing but name a stamp. With `depth` "health", it first runs its checks again. Only for agents whose
@@ -68,6 +69,7 @@ export const commandVerbs = [
   "keepalived.inspect" as const,
   "keepalived.switch" as const,
   "node.bundle" as const,
+  "node.database" as const,
   "node.inspect" as const,
   "node.logs" as const,
   "node.observe" as const,

@@ -8,6 +8,7 @@ export * from "./bundles/seal.ts";
 export * from "./bundles/wlbs-node-policy.ts";
 export * from "./challenge.ts";
 export * from "./command-verbs.ts";
+export * from "./databases.ts";
 export * from "./fence-reports.ts";
 export * from "./heartbeat/index.ts";
 export * from "./keepalived.ts";

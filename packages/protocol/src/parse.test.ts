@@ -113,7 +113,7 @@ describe("rejects", () => {
 
   it("a bundle that contains both services", () => {
     const [wlbs, mscs] = samplePolicies;
-    const both = samplePayload({ ...mscs!, ...wlbs! });
+    const both = samplePayload({ ...mscs!, ...wlbs! } as never);
     refusedAs(parseBundlePayload(JSON.stringify(both)), /policy/);
   });
 

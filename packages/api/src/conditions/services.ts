@@ -23,7 +23,9 @@ export const setupLabel = { role: "active", word: "Setting up" } as const;
 export function serviceLabel({
   state,
   setupStep,
-}: Pick<Service, "state" | "setupStep">): Omit<Condition, "why"> {
+  cause,
+}: Pick<Service, "state" | "setupStep"> & Partial<Pick<Service, "cause">>): Omit<Condition, "why"> {
+  if (cause === "following") return { role: "active", word: "Following" };
   return setupStep === undefined ? stateLabels[state] : setupLabel;
 }
 

@@ -35,6 +35,7 @@ const say = defineMessages({
     message: "Nobody is notified of a failure.",
     evidence: ["There is no contact point."],
     fix: "Add a contact point in Settings or with bulkhead alerts, and send it a test.",
+    repair: { advice: null, actions: [{ kind: "show", what: "contacts", name: "" } as const] },
   }),
   "contact-untested": (contact: string, all: Contacts) => ({
     message: "Alerts may reach nobody: no contact point has passed a test.",

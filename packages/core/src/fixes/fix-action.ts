@@ -24,6 +24,22 @@ export type PairFixAction =
   | { kind: "node"; verb: "resume" | "confirmOff"; cluster: string; node: string }
   | { kind: "pair"; verb: "maintenanceOff" | "revert"; cluster: string };
 
+/** `setUp` is the first `backup`. */
+export interface DatabaseFixAction {
+  kind: "database";
+  verb: keyof typeof databaseSteps;
+  cluster: string;
+  group: string;
+}
+
+const databaseSteps = {
+  setUp: ["database backup", "Set up backups of %", "deploy"],
+  backUp: ["database backup", "Back up %", "operate"],
+  testRestore: ["database test-restore", "Test the backup of %", "operate"],
+  restart: ["restart", "Restart %", "operate"],
+  follow: ["database follow", "Copy the source of % again", "deploy"],
+} as const;
+
 /** The command, the label and the permission of each page. `%` is its name. */
 export const fixPages = {
   heartbeats: ["wlbs heartbeats %", "View the heartbeats", "see"],
@@ -32,6 +48,7 @@ export const fixPages = {
   job: ["jobs show %", "View the job", "see"],
   service: ["status %", "View %", "see"],
   problems: ["problems", "View the problems", "see"],
+  contacts: ["alerts", "Add a contact point", "sendAlerts"],
   logs: ["nodes logs %", "View the logs of %", "operate"],
   maintenance: ["maintain %", "Maintain %", "operate"],
   adoption: ["mscs adopt %", "Adopt the pair of %", deployFleetWide],
@@ -51,6 +68,7 @@ export type FixAction =
   | { kind: "addUnit"; cluster: string; rules: string[]; unit: string }
   | { kind: "switch"; cluster: string }
   | { kind: "drill"; target: string }
+  | DatabaseFixAction
   | { kind: "updateAgent"; node: string }
   | { kind: "replaceMachine"; node: string; role: MachineRole }
   | { kind: "finishMaintenance"; node: string; job: string }
@@ -91,6 +109,11 @@ export function describeAction(action: FixAction): FixStep {
       return step(["wlbs", "switch", action.cluster], "Switch from keepalived", deployFleetWide);
     case "drill":
       return step(["drill", action.target], `Start a drill on ${action.target}`);
+    case "database": {
+      const [command, label, needs] = databaseSteps[action.verb];
+      const id = serviceId(action.cluster, action.group);
+      return step([...command.split(" "), id], label.replace("%", id), needs);
+    }
     case "updateAgent":
       return step(["nodes", "update", action.node], `Update the agent on ${action.node}`, "enrol");
     case "replaceMachine":

@@ -28,6 +28,7 @@ export type * from "./refusals/refusal.ts";
 export * from "./refusals/refusal-codes.ts";
 export * from "./refusals/refusal-text.ts";
 export * from "./refusals/rules.ts";
+export type { Repository } from "./repository.ts";
 export type * from "./service.ts";
 export * from "./service-id.ts";
 export * from "./service-users.ts";

@@ -1,6 +1,6 @@
 /** The roles that an enrollment token can carry. A role only decides how the install script prepares the machine. */
 import type { Requirement } from "./distributions.ts";
-import { termPort } from "./witness-policy.ts";
+import { backupPort, termPort } from "./witness-policy.ts";
 
 export const machineRoleNames = ["front", "postgresql", "pair", "witness"] as const;
 export type MachineRole = (typeof machineRoleNames)[number];
@@ -19,10 +19,10 @@ export const machineRoles: Record<MachineRole, RoleNeeds> = {
     title: "PostgreSQL node",
     service: "mscs",
     packages: ["pair", "postgresql"],
-    tcpPorts: [5432],
+    tcpPorts: [5432, backupPort],
   },
   pair: { title: "pair node with fencing", service: "mscs", packages: ["pair", "fencing"], tcpPorts: [] },
-  witness: { title: "witness", service: "witness", packages: ["witness"], tcpPorts: [termPort] },
+  witness: { title: "witness", service: "witness", packages: ["witness"], tcpPorts: [termPort, backupPort] },
 };
 
 /** For a machine that has no service yet. */

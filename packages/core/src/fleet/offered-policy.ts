@@ -2,7 +2,9 @@
  * The part of a policy that the node agent itself reads: the service, and the addresses that the wall covers. The service that
  * applies the policy reads the rest.
  */
+
 import * as z from "zod";
+import { repositories } from "./repository.ts";
 import { address, name, rows } from "./schema-parts.ts";
 
 /**
@@ -35,9 +37,10 @@ export const witnessNodePolicy = z.strictObject({
   service: z.literal("witness"),
   witness: witnessPolicy,
   wall,
+  repositories,
 });
 
-export const releasePolicy = z.strictObject({ service: z.literal("none"), wall });
+export const releasePolicy = z.strictObject({ service: z.literal("none"), wall, repositories });
 
 const wlbsCluster = z.looseObject({
   cluster: name,
@@ -59,7 +62,7 @@ const pair = z.looseObject({
 
 export const offeredPolicy = z.discriminatedUnion("service", [
   z.strictObject({ service: z.literal("wlbs"), wlbs: wlbsCluster, wall }),
-  z.strictObject({ service: z.literal("mscs"), mscs: pair, wall }),
+  z.strictObject({ service: z.literal("mscs"), mscs: pair, wall, repositories }),
   witnessNodePolicy,
   releasePolicy,
 ]);

@@ -46,6 +46,7 @@ function withMembers(pair: MscsIntent, named: NameResolver): MscsIntent {
     groups: mapValues(pair.groups, (group) => ({
       ...group,
       preferredOwners: group.preferredOwners.map(named),
+      ...(group.backup?.machine && { backup: { ...group.backup, machine: named(group.backup.machine) } }),
       resources: group.resources.map((resource) => ({
         ...resource,
         possibleOwners: resource.possibleOwners.map(named),

@@ -20,6 +20,7 @@ import { maskedChanges } from "./changes/masked-changes.ts";
 import { removalsBetween } from "./changes/removals.ts";
 import { checkAddressConflicts } from "./checks/address-conflicts.ts";
 import { checkRenumbering } from "./checks/agent-checks.ts";
+import { checkBackupKeys } from "./checks/backup-checks.ts";
 import { checkClusterWideChanges, checkR32 } from "./checks/change-checks.ts";
 import { checkPlacement, isBlocking } from "./checks/guard.ts";
 import { checkKeepalived, withoutKeepalivedVips } from "./checks/keepalived-checks.ts";
@@ -39,6 +40,7 @@ import { orderedLike } from "./key-order.ts";
 import { namesIn, withEnrolledNames } from "./names.ts";
 import { compilePolicies, wallOf } from "./policies.ts";
 import type { RefusalMessage } from "./refusals.ts";
+import { withRepositories } from "./repositories.ts";
 import { chooseSecretVersions } from "./secret-versions.ts";
 import { observersOf, servicesIn } from "./services.ts";
 import { deployedAddresses } from "./static-addresses.ts";
@@ -138,10 +140,12 @@ function buildPlan(input: PlanInput, keys: readonly ClusterKey[], warnings: read
   const compiled = withLegacyWall(compilePolicies(intent, inventory, kept), { before, wall });
   const all = { ...releasePolicies(before, inventory, wall), ...compiled };
   const observers = newObservers({ intent, inventory, only }, all);
-  const policies = {
+  const spare = { service: "none", wall } as const;
+  const services = {
     ...(only ? withOthersKept(all, before, only) : all),
-    ...Object.fromEntries(observers.map((node) => [node, { service: "none", wall } as const])),
+    ...Object.fromEntries(observers.map((node) => [node, spare])),
   };
+  const policies = withRepositories(services, { intent, inventory, before }, spare);
   const found = [
     ...checkR32(before, policies, inventory),
     ...checkClusterWideChanges(before, policies),
@@ -149,12 +153,15 @@ function buildPlan(input: PlanInput, keys: readonly ClusterKey[], warnings: read
     ...checkRenumbering(before, policies, inventory),
     ...checkTrials(before, policies, inventory),
     ...checkPairRenames(deployed, intent),
+    ...checkBackupKeys(before, policies),
     ...checkAffectedUsers(deployed, intent),
   ].map(render);
   const refusals = [...checkKeptAddresses(intent, inventory, kept).map(render), ...warnings, ...found];
   if (isBlocking(refusals)) return refused(refusals);
   const described = changesBetween(before, policies).map((one) =>
-    observers.includes(one.node) ? { ...one, lines: [render(change("observer"))] } : one,
+    observers.includes(one.node) && !getOwn(policies, one.node)?.repositories
+      ? { ...one, lines: [render(change("observer"))] }
+      : one,
   );
   const changes = withResent(described, { before, policies, inventory });
   const plan: Plan = { parent: parent?.hash ?? null, intent, policies: sorted(policies), changes };

@@ -2,7 +2,15 @@
  * Types for the intent (the parsed fleet file), the inventory (the agents' reports) and the plan that is computed from both.
  * A plan is complete: applying it requires no further decisions.
  */
-import type { IntentOf, ObjectRef, Refusal, Service, Wall, WitnessPolicy } from "../fleet/index.ts";
+import type {
+  IntentOf,
+  ObjectRef,
+  Refusal,
+  Repository,
+  Service,
+  Wall,
+  WitnessPolicy,
+} from "../fleet/index.ts";
 import type { MscsPolicy, pairFields } from "../mscs/index.ts";
 import type { clusterFields, hostFields, KeepalivedFacts, ruleFields, WlbsPolicy } from "../wlbs/index.ts";
 import type { DeployedAddresses } from "./static-addresses.ts";
@@ -56,10 +64,10 @@ export interface Inventory {
 
 /** One node's configuration. `none` releases a node from its service. */
 export type NodePolicy =
-  | { service: "wlbs"; wlbs: WlbsPolicy; wall: Wall }
-  | { service: "mscs"; mscs: MscsPolicy; wall: Wall }
-  | { service: "witness"; witness: WitnessPolicy; wall: Wall }
-  | { service: "none"; wall: Wall };
+  | { service: "wlbs"; wlbs: WlbsPolicy; wall: Wall; repositories?: never }
+  | { service: "mscs"; mscs: MscsPolicy; wall: Wall; repositories?: Repository[] }
+  | { service: "witness"; witness: WitnessPolicy; wall: Wall; repositories?: Repository[] }
+  | { service: "none"; wall: Wall; repositories?: Repository[] };
 
 export interface NodeChange {
   node: string;

@@ -4,10 +4,10 @@ import type { FixAction } from "../fixes/fix-action.ts";
 import { defineMessages, formatList, outputText } from "../fleet/index.ts";
 import { type MissingPrimary, missingPrimaryText } from "../mscs/checks/takeover.ts";
 import type { FailoverRecord } from "../mscs/history/failovers.ts";
-import { placeOf } from "../mscs/live/instances.ts";
+import { lagText, placeOf } from "../mscs/live/instances.ts";
 import { replicaFix } from "../mscs/live/replica-fix.ts";
 import { trialFix } from "../mscs/live/trials.ts";
-import type { GroupView, ResourceView } from "../mscs/live/view.ts";
+import type { GroupView, InstanceView, ResourceView } from "../mscs/live/view.ts";
 import { causeAndFix } from "../released/messages.ts";
 import { detailOf } from "./nodes.ts";
 import { type NodeVerdict, serviceId } from "./service.ts";
@@ -28,6 +28,11 @@ export const say = defineMessages({
     explain("Pacemaker is not responding", "Run systemctl status pacemaker corosync on both nodes."),
   unconfigured: () => explain("Pacemaker does not have the group yet"),
   unprobed: () => explain("Pacemaker has not checked its resources yet"),
+  following: ({ pair, seen }: SeenGroup, followers: readonly InstanceView[]) =>
+    explain(
+      `it takes no writes, because it follows its source: ${formatList(followers.map(followerText))}`,
+      `To make it the primary, stop the source, and run bulkhead database cutover ${serviceId(pair, seen.name)}.`,
+    ),
   maintenance: (cluster: string) =>
     explain(
       "nothing checks it while the pair is in maintenance",
@@ -128,4 +133,12 @@ function clearFix({ pair: cluster, seen: { name: group } }: SeenGroup): Fix {
 
 function detailsFix(name: string): Fix {
   return fixWith`${{ kind: "show", what: "pair", name }} for details.`;
+}
+
+function followerText(follower: InstanceView): string {
+  const { node, following } = follower;
+  if (following === "copying") return `${node} is copying it`;
+  if (following === "interrupted") return `${node} is not receiving its WAL`;
+  const lag = lagText(follower);
+  return lag === null ? `${node} has caught up` : `${node} is ${lag} behind`;
 }

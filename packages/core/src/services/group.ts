@@ -5,7 +5,7 @@ import { missingPrimary } from "../mscs/checks/takeover.ts";
 import { prerequisiteGroups } from "../mscs/commands/group-links.ts";
 import { hasReplicatedDatabase, waitsForFencing } from "../mscs/fencing/needs.ts";
 import type { FailoverCause, FailoverRecord } from "../mscs/history/failovers.ts";
-import { isOutOfConnections, outageOf, placeOf, servingNodes } from "../mscs/live/instances.ts";
+import { followersOf, isOutOfConnections, outageOf, placeOf, servingNodes } from "../mscs/live/instances.ts";
 import type { ClusterView, GroupView } from "../mscs/live/view.ts";
 import { supportTypes } from "../mscs/resources/types.ts";
 import { pairTimeLimits } from "../mscs/time-limits.ts";
@@ -214,6 +214,8 @@ function outageStatus(facts: Facts): Status {
   const stopped = missing.filter(({ isOrderedOffline }) => isOrderedOffline).map(({ name }) => name);
   if (stopped.length > 0 && failed.length === 0)
     return off("stopped", say("resources-offline", facts, stopped));
+  const followers = followersOf(seen);
+  if (followers.length > 0) return off("following", say("following", facts.group, followers));
   // The node that is not reporting may have quorum with the witness.
   if (!view.hasQuorum)
     return evidence.nodes.every(({ isFresh }) => isFresh)

@@ -55,6 +55,8 @@ export type ServiceCause =
   | "redundancy"
   /** Disabled, stopped or taken offline by an admin. */
   | "stopped"
+  /** A database copies or follows an outside source, and takes no writes yet. */
+  | "following"
   /** A group without resources. */
   | "empty"
   | "no-report"

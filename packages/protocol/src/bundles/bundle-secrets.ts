@@ -14,6 +14,8 @@ export const bundleSecrets = z.strictObject({
   corosyncAuthkey: base64Text.exactOptional(),
   /** For TLS between a pair and its witness: their shared CA, and the node's certificate and key. */
   witnessTls: z.strictObject({ caCert: pem, cert: pem, key: pem }).exactOptional(),
+  /** The same for pgBackRest. Only a machine with `repositories` in its policy gets it. */
+  backupTls: z.strictObject({ caCert: pem, cert: pem, key: pem }).exactOptional(),
   /** The named secrets that the policy refers to, by ID. Omitted if empty, because older agents reject this field. */
   named: z.record(z.string().max(200), z.string().max(4096)).exactOptional(),
 });

@@ -116,7 +116,7 @@ export function startBackups(
     problems: () =>
       [...entries().values()].flatMap((entry) => {
         const backup = stateOf(entry);
-        return backup ? backupProblems(entry.pair, entry.group.name, backup) : [];
+        return backup ? backupProblems(entry.pair, entry.group, backup) : [];
       }),
     withBackups: (services) =>
       services.map((service) => {
@@ -126,7 +126,7 @@ export function startBackups(
     async inspect(pair) {
       const own = [...entries().values()].filter((entry) => entry.pair === pair);
       const risks = own.map(async (entry) =>
-        backupRisks(pair, entry.group.name, { failure: await check(entry), backup: stateOf(entry) }),
+        backupRisks(pair, entry.group, { failure: await check(entry), backup: stateOf(entry) }),
       );
       return (await Promise.all(risks)).flat();
     },

@@ -73,6 +73,10 @@ const planCodes = {
     "An observer is a spare node or belongs to the other tier, and the port of an outside check belongs to its rule.",
   "B-replication":
     "`strict` needs `synchronous`, and `tlsName` needs `tlsCaFile`. A database that doesn't wait for fencing has only addresses in its group, and no group depends on it.",
+  "B-backup":
+    "Bulkhead [backs up](../guides/postgresql-backups.md) one replicated database per group and stanza, on a machine outside the front tier and the pair. Warning: the plan changes a repository's key.",
+  "B-database":
+    "Both nodes' PostgreSQL accepts the [settings and clients](../guides/postgresql-settings.md), they lock no connected client out, and the [source](../guides/postgresql-move-in.md) can be followed. Warning: a node could not be asked.",
   "B-pair-rename":
     "Warning: a node goes from one pair straight to another, as when a running pair is renamed.",
   "B-trial": "Warning: a new resource cannot be tried without a risk to the running services.",
@@ -123,6 +127,8 @@ const commandCodes = {
     "A [drill](../guides/drills.md) takes only healthy, protected clusters and pairs, with recent agents and fencing that reboots.",
   "B-fence-swapped":
     "A drill fences no node whose [fence device points at the other node](../guides/drills.md#swapped-fence-devices).",
+  "B-database-job":
+    "A database is backed up, restored, restarted or cut over only if its state allows that, and by one job at a time.",
   "B-deployment-id": "A shortened ID matches only one deployment.",
   "B-undo":
     "A deployment can be undone if its changes are still in the fleet file, and no later one changed the same settings.",

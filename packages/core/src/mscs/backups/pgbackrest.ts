@@ -1,6 +1,8 @@
 /** Reads the output of `pgbackrest info --output=json` for one stanza. */
+
 import * as z from "zod";
 import type { BackupReport } from "./report.ts";
+import type { StoredBackup } from "./restore-choice.ts";
 
 const status = z.object({ code: z.number(), message: z.string() });
 const database = z.object({ id: z.number(), "repo-key": z.number() });
@@ -10,11 +12,14 @@ const stanzas = z.tuple([
     status,
     repo: z.array(z.object({ key: z.number(), status })).default([]),
     db: z.array(database.extend({ "system-id": z.string(), version: z.string() })),
+    archive: z.array(z.object({ database, id: z.string(), max: z.string().nullable() })).default([]),
     backup: z.array(
       z.object({
         label: z.string(),
         database,
         error: z.boolean().nullish(),
+        info: z.object({ size: z.number() }).optional(),
+        lsn: z.object({ stop: z.string().nullable() }).optional(),
         timestamp: z.object({ stop: z.number() }),
         archive: z.object({ start: z.string().nullable(), stop: z.string().nullable() }),
       }),
@@ -31,10 +36,50 @@ export interface LastBackup {
   wal?: { repository: number; path: string; start: string; stop: string };
 }
 
+function stanzaIn(json: string): z.infer<typeof stanzas>[0] {
+  // A system identifier has 64 bits.
+  return stanzas.parse(JSON.parse(json.replaceAll(/("system-id":\s*)(\d+)/g, '$1"$2"')))[0];
+}
+
+/** The database that a stanza currently belongs to. */
+export interface StanzaContent {
+  systemId: string;
+  major: string;
+  /** The directory of its WAL in the repository, and the last segment there. */
+  archive: string;
+  lastSegment: string | null;
+  /** Oldest first. */
+  backups: StoredBackup[];
+}
+
+/** Null if the stanza doesn't exist. A string is the error of a repository that cannot be read. Throws if the output has another format. */
+export function contentOfStanza(json: string): StanzaContent | string | null {
+  const stanza = stanzaIn(json);
+  const broken = [...stanza.repo, stanza].find((one) => one.status.code === otherError);
+  if (broken) return broken.status.message;
+  const db = stanza.db.toSorted((a, b) => a.id - b.id).at(-1);
+  if (db === undefined) return null;
+  const backups = stanza.backup
+    .filter(({ database }) => database.id === db.id)
+    .map(({ label, timestamp, info, archive, lsn }) => ({
+      label,
+      finishedAt: timestamp.stop * 1000,
+      bytes: info?.size ?? 0,
+      lastSegment: archive.stop ?? "",
+      position: lsn?.stop ?? null,
+    }));
+  return {
+    systemId: db["system-id"],
+    major: db.version,
+    archive: `archive/${stanza.name}/${db.version}-${db.id}`,
+    lastSegment: stanza.archive.find(({ database }) => database.id === db.id)?.max ?? null,
+    backups,
+  };
+}
+
 /** Throws if the output has another format. */
 export function lastBackupIn(json: string, systemId: string): LastBackup {
-  // A system identifier has 64 bits.
-  const [stanza] = stanzas.parse(JSON.parse(json.replaceAll(/("system-id":\s*)(\d+)/g, '$1"$2"')));
+  const stanza = stanzaIn(json);
   const own = stanza.db.filter((one) => one["system-id"] === systemId);
   const last = stanza.backup
     .flatMap((backup) =>

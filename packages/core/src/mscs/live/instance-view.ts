@@ -4,6 +4,7 @@ import { promotionScoreAttribute } from "../pacemaker/cib-model.ts";
 import type { CrmMonData, CrmMonNode, CrmMonResource } from "../pacemaker/crm-mon-data.ts";
 import { replicaAdvice } from "./replica-fix.ts";
 import {
+  followingStates,
   type InstanceView,
   type ResourceState,
   type ResourceView,
@@ -136,10 +137,12 @@ function reportedBy({ attributes }: CrmMonNode, id: string): Reported {
   const number = (kind: string) => (/^\d{1,15}$/.test(text(kind)) ? Number(text(kind)) : null);
   const replication = replicationStates.find((state) => state === text("replication"));
   const witness = witnessStates.find((state) => state === text("witness"));
+  const following = followingStates.find((state) => state === text("following"));
   const advice = replicaAdvice.find((verb) => verb === text("advice"));
   const [lagBytes, lagS, needs, note] = [number("lag"), number("lag-seconds"), text("needs"), text("note")];
   return {
     ...(replication && { replication }),
+    ...(following && { following }),
     ...(witness && { witness }),
     ...(lagBytes !== null && { lagBytes }),
     ...(lagS !== null && { lagS }),
@@ -165,7 +168,7 @@ export function replicatedSummary(instances: readonly InstanceView[], isOrderedO
   if (has("pending")) return { state: "pending", owner: null };
   const isStuck =
     !isOrderedOffline &&
-    !instances.some(({ canBePromoted }) => canBePromoted) &&
+    !instances.some(({ canBePromoted, following }) => canBePromoted || following) &&
     (instances.some(({ needs }) => needs !== undefined) || (has("failed") && !has("online")));
   return { state: isStuck ? "failed" : "offline", owner: null };
 }

@@ -74,3 +74,10 @@ export function isLagging({ role, lagBytes = 0, lagS = 0 }: InstanceView): boole
 export function placeOf(group: GroupView): string | null {
   return servingNodes(group).join(" and ") || null;
 }
+
+/** The instances that follow an outside source. Empty once a node has been cut over. */
+export function followersOf({ resources }: Pick<GroupView, "resources">): InstanceView[] {
+  const instances = resources.flatMap((resource) => resource.instances ?? []);
+  if (instances.some(({ role, canBePromoted }) => role === "primary" || canBePromoted)) return [];
+  return instances.filter(({ following, role }) => following !== undefined && role !== undefined);
+}

@@ -11,6 +11,8 @@ import { readiness } from "../readiness/facts.ts";
 
 const resourceState = z.enum(["online", "offline", "failed", "pending", "unknown"]);
 
+export const followingStates = ["copying", "streaming", "interrupted"] as const;
+
 export const replicationStates = [
   "synchronous",
   "asynchronous",
@@ -31,6 +33,8 @@ const instanceView = z.object({
   canBePromoted: z.boolean().exactOptional(),
   /** This and the following fields are present only if the resource agent reports them. */
   replication: z.enum(replicationStates).exactOptional(),
+  /** Present while the node follows an outside source instead of its peer. */
+  following: z.enum(followingStates).exactOptional(),
   /** Whether it could win the witness's term. Only if it doesn't wait for fencing. */
   witness: z.enum(witnessStates).exactOptional(),
   /** How far the replica is behind its primary. */

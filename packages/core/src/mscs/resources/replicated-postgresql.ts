@@ -1,5 +1,7 @@
 /** The replicated PostgreSQL resource type (docs/guides/replicated-postgresql.md). */
+
 import { defaultsTo, optional } from "../../fleet/index.ts";
+import { declaredFields } from "../databases/fields.ts";
 import { defineResourceType } from "./descriptor.ts";
 
 /** The name of the feature, which the witness's agent must support too. */
@@ -83,6 +85,7 @@ export const replicatedPostgresql = defineResourceType({
       ...optional,
       later: true,
     },
+    ...declaredFields,
   ],
   requires: [],
   holdsSharedDisk: false,

@@ -1,8 +1,10 @@
 /** What a plan changes on a node, as a code with arguments, and the sentence for each code. A stored plan keeps its wording (`wordedLike`). */
 import {
+  backupPort,
   changeSentence,
   defineMessages,
   type Message,
+  type Repository,
   render,
   servedPairs,
   termPort,
@@ -47,6 +49,18 @@ export const change = defineMessages({
   "terms-removed": (name: string) => `no longer decides the takeovers of ${name}`,
   "pair-added": (name: string) => `serves MSCS pair ${name}, too`,
   "pair-removed": (name: string) => `no longer serves MSCS pair ${name}`,
+
+  "repository-added": ({ cluster, group, s3, directory }: Repository) =>
+    `backs up ${cluster}/${group} to ${s3 ? `the bucket ${s3.bucket}` : directory}, on TCP port ${backupPort}; it installs pgBackRest, and PostgreSQL's programs for restore tests`,
+  "repository-changed": ({ cluster, group }: Repository) =>
+    `gets new settings for the backups of ${cluster}/${group}`,
+  "repository-removed": ({ cluster, group }: Repository) =>
+    `no longer backs up ${cluster}/${group}; the stored backups are kept`,
+  "pgbackrest-added": () => `installs pgBackRest, which listens on TCP port ${backupPort}`,
+  setting: (values: ValueChange, need: "yes" | "maybe" | "no") =>
+    `${values.title} changes from ${values.from} to ${values.to}${{ yes: ", which needs a restart", maybe: ", which may need a restart", no: "" }[need]}`,
+  "database-restarts": (isCertain: boolean) =>
+    `${isCertain ? "" : "if it needs one, "}the replica restarts, and then the database moves to it, which closes open connections`,
 
   "host-added": (host: ClusterHost) =>
     `host ${host.node} joins with ID ${host.hostId} at ${host.dedicatedIp}`,

@@ -3,6 +3,7 @@ import {
   getOwn,
   isSameJson,
   pairsWithTerms,
+  type Repository,
   render,
   servedPairs,
   type WitnessPolicy,
@@ -19,7 +20,7 @@ export function changesBetween(before: Policies, after: Policies): NodeChange[] 
   const describe = cachedDescriber();
   return Object.entries(after).flatMap(([node, policy]) => {
     const old = getOwn(before, node);
-    const lines = old !== undefined && isSame(old, policy) ? [] : describe(old, policy);
+    const lines = old !== undefined && isSame(old, policy) ? [] : describe(old, policy, node);
     return lines.length === 0 ? [] : [{ node, before: old?.service ?? null, after: policy.service, lines }];
   });
 }
@@ -38,21 +39,24 @@ export function hasSameService(
 }
 
 /** All hosts of a cluster share one policy, so its changes are described once and cached. */
-function cachedDescriber(): (before: NodePolicy | undefined, after: NodePolicy) => string[] {
+function cachedDescriber(): (before: NodePolicy | undefined, after: NodePolicy, node: string) => string[] {
   const known = new Map<WlbsPolicy, { before: WlbsPolicy; lines: string[] }>();
-  return (before, after) => {
-    if (before?.service !== "wlbs" || after.service !== "wlbs") return nodeChanges(before, after).map(render);
+  return (before, after, node) => {
+    if (before?.service !== "wlbs" || after.service !== "wlbs")
+      return nodeChanges(before, after, node).map(render);
     const found = known.get(after.wlbs);
     if (found?.before === before.wlbs) return found.lines;
-    const lines = nodeChanges(before, after).map(render);
+    const lines = nodeChanges(before, after, node).map(render);
     known.set(after.wlbs, { before: before.wlbs, lines });
     return lines;
   };
 }
 
-function nodeChanges(before: NodePolicy | undefined, after: NodePolicy): Change[] {
-  if (before?.service !== after.service) return [change("role", before, after)];
-  const changes = serviceChanges(before, after);
+function nodeChanges(before: NodePolicy | undefined, after: NodePolicy, node: string): Change[] {
+  const backups = repositoryChanges(before?.repositories ?? [], after.repositories ?? [], node);
+  if (before === undefined && after.service === "none" && backups.length > 0) return backups;
+  if (before?.service !== after.service) return [change("role", before, after), ...backups];
+  const changes = [...serviceChanges(before, after), ...backups];
   // If no field differs, only the wall's address lists have changed.
   return changes.length > 0 ? changes : [change("wall")];
 }
@@ -74,5 +78,21 @@ function witnessChanges(before: WitnessPolicy, after: WitnessPolicy): Change[] {
   return [
     ...compared("terms", pairsWithTerms(before), pairsWithTerms(after)),
     ...compared("pair", served(before), served(after)),
+  ];
+}
+
+function repositoryChanges(before: Repository[], after: Repository[], node: string): Change[] {
+  const isOwn = ({ machine }: Repository): boolean => machine.node === node;
+  const find = (list: Repository[], wanted: Repository): Repository | undefined =>
+    list.find((one) => one.cluster === wanted.cluster && one.group === wanted.group);
+  return [
+    ...after.flatMap((one) => {
+      const old = find(before, one);
+      if (old) return isSameJson(old, one) ? [] : change("repository-changed", one);
+      return isOwn(one) ? change("repository-added", one) : change("pgbackrest-added");
+    }),
+    ...before
+      .filter((one) => isOwn(one) && !find(after, one))
+      .map((one) => change("repository-removed", one)),
   ];
 }

@@ -1,7 +1,17 @@
 /** Finds what a plan changes on a pair. */
-import { isSameJson, onlyFields, policyFields, serviceId, valueText } from "../../fleet/index.ts";
+import {
+  type Field,
+  getOwn,
+  isSameJson,
+  onlyFields,
+  policyFields,
+  serviceId,
+  valueText,
+} from "../../fleet/index.ts";
 import { needsFencing } from "../../mscs/fencing/needs.ts";
 import {
+  type DeclaredChange,
+  declaredChanges,
   groupFields,
   type MscsGroup,
   type MscsPolicy,
@@ -10,6 +20,7 @@ import {
   pairFields,
   resourceFields,
   resourceType,
+  restartNeed,
   runsOf,
 } from "../../mscs/index.ts";
 import { type Change, change, inService, networkText, ownedBy, valueChange } from "./change.ts";
@@ -27,6 +38,7 @@ export function mscsChanges(before: MscsPolicy, after: MscsPolicy): Change[] {
     ...withFormer(before.groups, after.groups, "name").flatMap(([old, group]) =>
       old ? inService(idOf(group), groupChanges(old, group)) : change("group-added", idOf(group), group),
     ),
+    ...declaredChanges(before, after).flatMap((one) => inService(idOf(one.group), settingChanges(one))),
     ...missingFrom(after.groups, before.groups, "name").map((group) =>
       change("group-removed", idOf(group), group),
     ),
@@ -87,7 +99,10 @@ function groupChanges(before: MscsGroup, after: MscsGroup): Change[] {
 function resourceChanges(before: MscsResource, after: MscsResource): Change[] {
   const { name, type } = after;
   if (before.type !== type) return [change("resource-retyped", before, after)];
-  const fields = [...resourceType(type).fields, ...policyFields(resourceFields, "restart", "retryAfterS")];
+  const fields = [
+    ...policyFields<Field, "settings">(resourceType(type).fields, "settings"),
+    ...policyFields(resourceFields, "restart", "retryAfterS"),
+  ];
   return ownedBy("resource", name, [
     ...changedFields(fields, before, after),
     ...(runsOf(before) === runsOf(after) ? [] : [change("resource-restarts", name)]),
@@ -96,6 +111,24 @@ function resourceChanges(before: MscsResource, after: MscsResource): Change[] {
       : []),
     ...changedFields(onlyFields(resourceFields, "restart", "retryAfterS"), before, after),
   ]);
+}
+
+/** One line for each of PostgreSQL's settings. */
+function settingChanges({ before, settings, names, mayRestart }: DeclaredChange): Change[] {
+  if (before === null) return [];
+  const text = (values: Record<string, string>, name: string): string => {
+    const value = getOwn(values, name);
+    return value === undefined ? "as in postgresql.conf" : value || "empty";
+  };
+  const lines = names.map((name) =>
+    change(
+      "setting",
+      { title: name, from: text(before.settings, name), to: text(settings, name) },
+      restartNeed(name),
+    ),
+  );
+  const isCertain = names.some((name) => restartNeed(name) === "yes");
+  return mayRestart ? [...lines, change("database-restarts", isCertain)] : lines;
 }
 
 function changed(title: string, before: unknown, after: unknown): Change[] {

@@ -2,7 +2,13 @@
 
 import { namedSecrets, renumbering } from "../../agent-features.ts";
 import { defineMessages, getOwn, type Shape, usedFeatures } from "../../fleet/index.ts";
-import { linksOf, pairShape, takeoverWithoutFencing, waitsForFencing } from "../../mscs/index.ts";
+import {
+  linksOf,
+  managedDatabases,
+  pairShape,
+  takeoverWithoutFencing,
+  waitsForFencing,
+} from "../../mscs/index.ts";
 import { secretsUsedBy } from "../../secrets/index.ts";
 import { clusterShape } from "../../wlbs/index.ts";
 import type { Policies } from "../clusters.ts";
@@ -70,7 +76,12 @@ function requiredFeatures(intent: Intent): RequiredFeature[] {
       ? []
       : [{ users: [witness], features: [takeoverWithoutFencing] }],
   );
-  const all = [...clusters, ...pairs, ...witnesses];
+  const backupMachines = Object.values(intent.mscs)
+    .flatMap(({ groups }) => Object.values(groups))
+    .flatMap(({ backup }) =>
+      backup?.machine ? [{ users: [backup.machine], features: [managedDatabases] }] : [],
+    );
+  const all = [...clusters, ...pairs, ...witnesses, ...backupMachines];
   return [...new Set(all.flatMap(({ features }) => features))].map((feature) => ({
     feature,
     users: [

@@ -2,11 +2,13 @@
  * The placement guard: a pure function of intent and inventory that runs both when planning and when applying. The API, CLI and
  * console show its refusals in this order, starting with the wall.
  */
+
 import type { Refusal } from "../../fleet/index.ts";
 import { checkNumericNames, checkSameNames } from "../names.ts";
 import type { RefusalMessage } from "../refusals.ts";
 import type { Intent, Inventory } from "../types.ts";
 import { checkAgents } from "./agent-checks.ts";
+import { checkBackups } from "./backup-checks.ts";
 import { checkGroupInterfaces, checkHostInterfaces } from "./interface-checks.ts";
 import * as groups from "./mscs-group-checks.ts";
 import * as links from "./mscs-link-checks.ts";
@@ -88,6 +90,7 @@ const checks: readonly Check[] = [
   links.checkLinkedFailback,
   checkUses,
   checkOutsideChecks,
+  checkBackups,
 ];
 
 /** Returns all refusals and warnings. An empty list means that the intent can be deployed. */

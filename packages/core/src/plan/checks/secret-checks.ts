@@ -26,7 +26,7 @@ import {
 } from "../../secrets/index.ts";
 import { type Objects, type RefusalMessage, refusal, warnIf } from "../refusals.ts";
 import type { Intent, Inventory } from "../types.ts";
-import { groupsOf, pairObjects, resourceObjects } from "./iteration.ts";
+import { groupObjects, groupsOf, pairObjects, resourceObjects } from "./iteration.ts";
 
 /** A part of the file that can hold secrets. */
 interface SecretHolder {
@@ -46,6 +46,7 @@ const holderName = defineMessages({
   "only-probe": (rule: string, cluster: string) => `the probe of rule ${rule} in ${cluster}`,
   probe: (rule: string, cluster: string, index: number) => `probe ${index + 1} of rule ${rule} in ${cluster}`,
   hook: (rule: string, cluster: string, index: number) => `hook ${index + 1} of rule ${rule} in ${cluster}`,
+  backup: (group: string, cluster: string) => `the backup of ${cluster}/${group}`,
   fencing: (node: string | null, cluster: string, index: number) => {
     const what = index === 0 ? "the fencing" : `fallback ${index} of the fencing`;
     return node === null ? `${what} of ${cluster}` : `${what} of ${node} in ${cluster}`;
@@ -73,7 +74,9 @@ function literalFix({ site, kind, key }: Value): Cure {
       cure:
         key === "options"
           ? "Put it in a root-only file on both nodes, and refer to that file with credentials=."
-          : "Use a health check that needs no key, or a probe script with a named secret as its argument.",
+          : key === "path" || key === "command"
+            ? "Use a health check that needs no key, or a probe script with a named secret as its argument."
+            : "Keep that setting in postgresql.conf on both nodes, or put the password in a file there.",
     },
     other: { cure: "" },
   }[kind];
@@ -164,7 +167,13 @@ function secretHolders({ wlbs, mscs }: Intent): SecretHolder[] {
         addresses: (resource.type === "ocf" ? addressAgent(resource.agent)?.parameters : null) ?? [],
       })),
     );
-    return [...devices, ...resources];
+    const backups = groupsOf(cluster, pair).flatMap((at): SecretHolder[] => {
+      const { encryptionKey, s3 } = at.group.backup ?? {};
+      const title = holderName("backup", at.name, cluster);
+      const holder = { cluster, objects: groupObjects(at), title, stem: "backup", addresses: [] };
+      return encryptionKey ? [{ ...holder, part: { encryptionKey, s3 } }] : [];
+    });
+    return [...devices, ...resources, ...backups];
   });
   return [...programs, ...pairs];
 }

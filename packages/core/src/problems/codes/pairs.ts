@@ -140,6 +140,39 @@ export const pairCodes = {
       "The repository is unreachable from the primary, or `backup.command` prints something other than a time.",
     fix: "Run `pgbackrest info` or that command on the primary, as `postgres`.",
   },
+  "restore-test-failed": {
+    title: "The last backup could not be restored in a test",
+    severity: "warn",
+    impact: "A real restore would probably fail too.",
+    causes:
+      "A damaged file or page, missing WAL, a wrong key, or too little room or the wrong PostgreSQL on the backup machine.",
+    fix: "Fix the cause that the message names. Then take a new backup with `bulkhead database backup`, which tests it.",
+  },
+  "restart-pending": {
+    title: "A declared setting waits for a restart",
+    severity: "warn",
+    impact: "PostgreSQL still runs with the previous value.",
+    causes: "The replica could not take over when the setting was deployed, or the deployment was canceled.",
+    fix: "Run `bulkhead restart SERVICE`.",
+    incident: "never",
+  },
+  "setting-overridden": {
+    title: "A declared setting is overridden",
+    severity: "warn",
+    impact: "PostgreSQL runs with another value than the fleet file has.",
+    causes: "`ALTER SYSTEM`, `ALTER DATABASE` or `ALTER ROLE` has set it too.",
+    fix: "Run the statement that the problem names, or remove the setting from the fleet file.",
+    incident: "never",
+  },
+  "following-interrupted": {
+    title: "A node receives no WAL from the source that it follows",
+    severity: "warn",
+    impact: "Its copy falls behind. This is expected between stopping the source and the cutover.",
+    causes:
+      "The source is down or unreachable, the login fails, or the source has removed WAL that the node needs.",
+    fix: "Fix the cause that the message names. If the WAL is gone, run `bulkhead database follow SERVICE`.",
+    incident: "delayed",
+  },
   "indexes-outdated": {
     title: "Indexes were built with another collation version",
     severity: "warn",

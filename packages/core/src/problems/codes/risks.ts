@@ -78,6 +78,14 @@ export const riskCodes = {
     fix: "[Set up backups](../guides/postgresql-backups.md), or name your own tool.",
     incident: "never",
   },
+  "restore-unproven": {
+    title: "A backup has not been proven",
+    severity: "error",
+    impact: "Unknown until the first real restore.",
+    causes: "Bulkhead takes the database's backups, but their last restore test has not passed.",
+    fix: "Run `bulkhead database test-restore SERVICE`.",
+    incident: "never",
+  },
   "pool-not-pausable": {
     title: "PgBouncer cannot be paused",
     severity: "warn",
@@ -185,6 +193,14 @@ export const riskCodes = {
       "None, but if its keys are lost, every node must be enrolled again. It is a warning if an older backup exists.",
     causes: "`bulkhead server backup` has not run in 7 days.",
     fix: "Schedule [backups](../guides/backup.md). If you use other tools, accept the risk.",
+    incident: "never",
+  },
+  "backup-on-controller": {
+    title: "The controller's backups are on its own machine",
+    severity: "warn",
+    impact: "None. If that disk is lost, every node must be enrolled again.",
+    causes: "Only the package's nightly backup has run in the last 7 days.",
+    fix: "[Copy the backups and their passphrase elsewhere](../guides/backup.md), and accept the risk.",
     incident: "never",
   },
   "database-unverified": {

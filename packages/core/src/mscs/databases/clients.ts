@@ -1,0 +1,80 @@
+/** The lines of pg_hba.conf that a fleet file declares, and whether they admit a client that is connected now. */
+import { type Cidr, inSubnet, parseCidr } from "../../fleet/index.ts";
+
+const methods = ["scram-sha-256", "md5", "cert", "trust", "reject"] as const;
+const networkWords = ["all", "samenet", "samehost"];
+
+interface ClientRule {
+  needsTls: boolean;
+  databases: string[];
+  users: string[];
+  from: string;
+  method: (typeof methods)[number];
+}
+
+/** A session of the primary. `password` is how its user's password is stored. */
+export interface Client {
+  address: string;
+  user: string;
+  database: string;
+  hasTls: boolean;
+  hasCertificate: boolean;
+  password: "scram" | "md5" | "none";
+}
+
+const names = /^\w[\w$.-]{0,62}(,\w[\w$.-]{0,62})*$/;
+
+/** A string is the mistake. Roles as groups, host names and options are left out, because a plan could not tell whom they admit. */
+export function readClientRule(line: string): ClientRule | string {
+  const words = line.trim().split(/[ \t]+/);
+  const [type, databases = "", users = "", from = "", written] = words;
+  if (words.length !== 5) return `a line has five words, but this one has ${words.length}`;
+  if (type !== "host" && type !== "hostssl") return "a line begins with host or hostssl";
+  if (!names.test(databases) || /\bsame(role|group)\b/.test(databases))
+    return "the second word is all, replication, or names of databases with commas between them";
+  if (!names.test(users)) return "the third word is all, or names of users with commas between them";
+  if (!networkWords.includes(from) && parseCidr(from) === null)
+    return "the fourth word is a network with its prefix length, or all, samenet or samehost";
+  const method = methods.find((one) => one === written);
+  if (method === undefined) return `the last word is one of ${methods.join(", ")}`;
+  if (method === "cert" && type === "host") return "the method cert needs hostssl";
+  const lists = { databases: databases.split(","), users: users.split(",") };
+  return { needsTls: type === "hostssl", ...lists, from, method };
+}
+
+/** The last line keeps the admin's own entries from admitting anybody else. It doesn't match replication. */
+export function hbaLines(clients: readonly string[]): string[] {
+  if (clients.length === 0) return [];
+  return [...clients.map((line) => line.trim().replaceAll(/\s+/g, " ")), "host all all all reject"];
+}
+
+function matches(rule: ClientRule, client: Client, own: readonly Cidr[]): boolean {
+  const { address, user, database } = client;
+  const networks = {
+    samenet: own,
+    samehost: own.map((one) => ({ ...one, prefixLength: one.address.includes(":") ? 128 : 32 })),
+  }[rule.from] ?? [parseCidr(rule.from)];
+  const databases = rule.databases.map((name) => (name === "sameuser" ? user : name));
+  return (
+    (client.hasTls || !rule.needsTls) &&
+    databases.some((name) => name === "all" || name === database) &&
+    rule.users.some((name) => name === "all" || name === user) &&
+    (rule.from === "all" || networks.some((network) => network !== null && inSubnet(address, network)))
+  );
+}
+
+export type Lockout = "no-line" | "no-certificate" | "no-password" | "md5-password";
+
+/** Why the client could not log in again. Null if it could, or if a line rejects it on purpose. `own` are the server's addresses. */
+export function lockoutOf(lines: readonly string[], client: Client, own: readonly Cidr[]): Lockout | null {
+  if (lines.length === 0) return null;
+  const method = lines
+    .map(readClientRule)
+    .filter((rule) => typeof rule !== "string")
+    .find((rule) => matches(rule, client, own))?.method;
+  if (method === undefined) return "no-line";
+  if (method === "cert") return client.hasCertificate ? null : "no-certificate";
+  if (method === "trust" || method === "reject") return null;
+  if (client.password === "none") return "no-password";
+  return method === "scram-sha-256" && client.password === "md5" ? "md5-password" : null;
+}

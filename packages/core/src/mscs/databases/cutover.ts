@@ -1,0 +1,65 @@
+/** Decides whether a pair that follows a source may start to take writes, and on which node. */
+import { defineMessages, formatList, type Message } from "../../fleet/index.ts";
+import { utcTime } from "../../format/format.ts";
+import type { SourceFacts } from "./messages.ts";
+
+type Objection = Message<{ reason: string; cure: string }>;
+export type Follower = SourceFacts & { node: string };
+
+const lost =
+  "If the source is lost for good, make sure that it cannot start again, and declare it lost with --source-lost.";
+
+const lastCommit = ({ lastCommitAt }: Follower): string =>
+  lastCommitAt === null ? "" : ` Its last commit is from ${utcTime(lastCommitAt)}.`;
+
+const say = defineMessages({
+  "no-follower": () => ({
+    reason: "Neither node has a running copy of the source.",
+    cure: "Wait until the copy is complete. bulkhead problems shows what keeps it from finishing.",
+  }),
+  "source-writable": (hosts: string[]) => ({
+    reason: `The source on ${formatList(hosts)} still takes writes.`,
+    cure: "Stop PostgreSQL there, and keep it from starting again.",
+  }),
+  "source-listening": (hosts: string[]) => ({
+    reason: `A server still answers on ${formatList(hosts)}, and could become the source's primary.`,
+    cure: `Stop PostgreSQL there. ${lost}`,
+  }),
+  "source-silent": (hosts: string[], best: Follower) => ({
+    reason: `${formatList(hosts)} cannot be reached, so the source may still take writes.${best.hasShutdown ? ` ${best.node} has all its WAL up to a clean shutdown.` : ""}`,
+    cure: `Restore the network. ${lost}`,
+  }),
+  "wal-missing": (best: Follower) => ({
+    reason: `${best.node} has not received a clean shutdown of the source, so it may lack commits.${lastCommit(best)}`,
+    cure: `Start the source, wait until the pair has caught up, and stop the source cleanly. ${lost}`,
+  }),
+  "node-missing": (nodes: string[]) => ({
+    reason: `${formatList(nodes)} is not following, so the database would have no replica.`,
+    cure: `Wait until both nodes follow the source. ${lost}`,
+  }),
+});
+
+/** `nodes` are both nodes, the preferred one first. Declaring the source lost overrides everything but a source that is seen to be writable. */
+export function judgeCutover(
+  followers: readonly Follower[],
+  { nodes, isSourceLost }: { nodes: readonly string[]; isSourceLost: boolean },
+): { follower: Follower } | { objection: Objection } {
+  const [best] = followers.toSorted(
+    (a, b) => b.position - a.position || nodes.indexOf(a.node) - nodes.indexOf(b.node),
+  );
+  if (best === undefined) return { objection: say("no-follower") };
+  const hostsThat = (among: readonly Follower[], wanted: string): string[] => [
+    ...new Set(
+      among.flatMap(({ hosts }) => hosts.filter(({ state }) => state === wanted)).map(({ host }) => host),
+    ),
+  ];
+  const writable = hostsThat(followers, "writable");
+  if (writable.length > 0) return { objection: say("source-writable", writable) };
+  if (isSourceLost) return { follower: best };
+  const [listening, silent] = [hostsThat(followers, "listening"), hostsThat(followers, "silent")];
+  if (listening.length > 0) return { objection: say("source-listening", listening) };
+  if (silent.length > 0) return { objection: say("source-silent", silent, best) };
+  if (!best.hasShutdown) return { objection: say("wal-missing", best) };
+  const missing = nodes.filter((name) => !followers.some(({ node }) => node === name));
+  return missing.length > 0 ? { objection: say("node-missing", missing) } : { follower: best };
+}

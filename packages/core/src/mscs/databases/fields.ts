@@ -1,0 +1,142 @@
+/** The fields with which a fleet file declares a replicated database's settings, clients and source. */
+import {
+  defaultsTo,
+  type Field,
+  type FieldError,
+  type IntentOf,
+  optional,
+  required,
+} from "../../fleet/index.ts";
+import { readClientRule } from "./clients.ts";
+import { isReservedSetting } from "./setting-names.ts";
+
+/** The name of the feature. It covers these fields, backups that Bulkhead takes, and the command `node.database`. */
+export const managedDatabases = "managed databases";
+
+/** A field that only a named secret can fill. */
+export const secretOnly = {
+  kind: "text",
+  length: [1, 200],
+  pattern: {
+    source: "^\\$\\{secret:[A-Za-z][\\w.-]{0,62}\\}$",
+    says: 'store the value with bulkhead secrets set, and write "${secret:NAME}"',
+  },
+  values: "a [named secret](../guides/secrets.md)",
+} as const;
+
+function checkSettings(written: Record<string, unknown>): FieldError[] {
+  const names = Object.keys(written);
+  return names.flatMap((name, index): FieldError[] => {
+    const error = (message: string, cure: string): FieldError[] => [
+      { message, cure, path: [name], about: [] },
+    ];
+    if (!/^[A-Za-z_]\w*(\.[A-Za-z_]\w*)?$/.test(name))
+      return error(
+        `${name} is not the name of a setting`,
+        "Write it with underscores, as in postgresql.conf.",
+      );
+    if (isReservedSetting(name))
+      return error(`Bulkhead sets ${name} itself`, "Remove it. Replication and failover depend on it.");
+    if (names.findIndex((other) => other.toLowerCase() === name.toLowerCase()) < index)
+      return error(`${name} is set twice`, "Keep one of them.");
+    return /[\n\r]/.test(String(written[name])) ? error(`${name} has a line break`, "Write one line.") : [];
+  });
+}
+
+function checkClients(lines: readonly string[]): FieldError[] {
+  return lines.flatMap((line, index) => {
+    const rule = readClientRule(line);
+    const cure = "For example: host app app 10.0.0.0/24 scram-sha-256";
+    return typeof rule === "string" ? [{ message: rule, cure, path: [index], about: [] }] : [];
+  });
+}
+
+const plainName = {
+  kind: "text",
+  length: [1, 63],
+  pattern: { source: "^\\w[\\w.-]*$", says: "write a name of letters, digits, _, . and -" },
+  values: "a name",
+} as const;
+
+const followFields = [
+  {
+    name: "hosts",
+    title: "Source servers",
+    help: "The name or address of every server that can be the source's primary.",
+    kind: "list",
+    item: {
+      kind: "text",
+      length: [1, 253],
+      pattern: {
+        source: "^([A-Za-z0-9][\\w.-]*|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]+)$",
+        says: "write a host name or an address, without a port",
+      },
+    },
+    length: [1, 8],
+    values: "1 to 8 host names or addresses",
+    ...required,
+  },
+  { name: "port", title: "Source port", help: "Their TCP port.", kind: "port", ...defaultsTo(5432) },
+  {
+    name: "user",
+    title: "Source user",
+    help: "A role with REPLICATION, which may also log in to the database postgres.",
+    ...plainName,
+    ...required,
+  },
+  { name: "password", title: "Source password", help: "Its password.", ...secretOnly, ...required },
+  {
+    name: "tlsCaFile",
+    title: "CA certificate of the source",
+    help: "A file on both nodes. They then connect only with TLS, and verify the source's certificate.",
+    kind: "path",
+    ...optional,
+  },
+  {
+    name: "willReindex",
+    title: "Will reindex",
+    help: "Accepts a source that sorts text with another version of glibc or ICU. You must then run REINDEX after the cutover.",
+    kind: "flag",
+    ...defaultsTo(false),
+  },
+] as const satisfies readonly Field[];
+
+export type Source = IntentOf<typeof followFields>;
+
+export const sourceName = ({ hosts }: Source): string => hosts.join(" or ");
+
+export const declaredFields = [
+  {
+    name: "settings",
+    title: "PostgreSQL settings",
+    help: "Settings for both nodes, which override postgresql.conf. If one needs a restart, the deployment restarts the replica and then moves the database.",
+    kind: "parameters",
+    check: checkSettings,
+    ...optional,
+    later: managedDatabases,
+  },
+  {
+    name: "clients",
+    title: "Clients",
+    help: "Lines of pg_hba.conf, such as `host app app 10.0.0.0/24 scram-sha-256`. If there are any, no other client can connect over TCP.",
+    kind: "list",
+    item: { kind: "text", length: [1, 500] },
+    length: [0, 200],
+    check: checkClients,
+    values: "up to 200 lines",
+    text: (lines: readonly string[]): string => lines.join("; ") || "those in pg_hba.conf",
+    ...defaultsTo([]),
+    later: managedDatabases,
+  },
+  {
+    name: "follow",
+    title: "Source to follow",
+    help: "An outside primary. A pair without data of its own copies it, and follows it without taking writes until you cut over.",
+    kind: "object",
+    fields: followFields,
+    text: (source: Source): string =>
+      `${sourceName(source)} on port ${source.port}, as ${source.user} with ${source.password}${source.tlsCaFile ? `, verified by ${source.tlsCaFile}` : ""}${source.willReindex ? ", with any collation version" : ""}`,
+    ...optional,
+    later: managedDatabases,
+  },
+] as const satisfies readonly Field[];
