@@ -11,6 +11,8 @@ export const jobKinds = [
   "patch-run",
   "maintenance",
   "drill",
+  "database",
+  "backup",
 ] as const;
 export const jobStates = ["running", "done", "failed", "canceled"] as const;
 
@@ -18,7 +20,7 @@ export interface JobView {
   /** A deployment and its job have the same ID. */
   id: string;
   kind: (typeof jobKinds)[number];
-  /** A deployment's plan hash, a key rotation's cluster, an agent update's release, a patch run's update, the node in maintenance, or a drill's `gentle` or `hard`. */
+  /** A deployment's plan hash, a key rotation's cluster, an agent update's release, a patch run's update, the node in maintenance, a drill's `gentle` or `hard`, or the ID of a database's service. */
   subject: string;
   title: string;
   /** The job that started this one as part of its own work. Child jobs are not listed. */

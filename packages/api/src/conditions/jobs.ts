@@ -11,6 +11,8 @@ export const jobPermissions: Record<JobView["kind"], Permission> = {
   "patch-run": "operate",
   maintenance: "operate",
   drill: "operate",
+  database: "deploy",
+  backup: "operate",
 };
 
 export function patchRunCondition(

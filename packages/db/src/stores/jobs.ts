@@ -21,8 +21,16 @@ export interface JobStepRow {
 
 export interface JobRow {
   id: string;
-  kind: "deployment" | "key-rotation" | "agent-update" | "patch-run" | "maintenance" | "drill";
-  /** A deployment's plan hash, a key rotation's cluster, an agent update's release, a patch run's update, the node in maintenance, or a drill's `gentle` or `hard`. */
+  kind:
+    | "deployment"
+    | "key-rotation"
+    | "agent-update"
+    | "patch-run"
+    | "maintenance"
+    | "drill"
+    | "database"
+    | "backup";
+  /** A deployment's plan hash, a key rotation's cluster, an agent update's release, a patch run's update, the node in maintenance, a drill's `gentle` or `hard`, or the ID of a database's service. */
   subject: string;
   title: string;
   /** The job that started this one as part of its own work. */
