@@ -14,6 +14,7 @@ import type { Intent, PlanReport } from "@bulkhead/core/plan";
 import type { FilterVerdict, StatusCode, WlbsActionVerb, WlbsQueryVerb } from "@bulkhead/core/wlbs";
 import type { ContactsContext } from "./context-contacts.ts";
 import type { ControllersContext } from "./context-controllers.ts";
+import type { DatabaseJobsContext, DatabasesContext } from "./context-databases.ts";
 import type { DoctorContext } from "./context-doctor.ts";
 import type { DrillsContext } from "./context-drills.ts";
 import type { HistoryContext } from "./context-history.ts";
@@ -323,6 +324,8 @@ export interface ApiContext {
   };
   keepalivedSwitch: SwitchContext;
   mscs: MscsContext;
+  databases: DatabasesContext;
+  databaseJobs: DatabaseJobsContext;
   intent: {
     current(): Promise<{ yaml: string; planHash: string | null }>;
     /** Null = the file has errors. Use this and `format` instead of `@bulkhead/spec`, which would block the event loop. */

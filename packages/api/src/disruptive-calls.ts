@@ -6,6 +6,14 @@ import { idInput } from "./inputs.ts";
 
 const stoppingVerbs: readonly unknown[] = wlbsVerbs.filter((verb) => wlbsCommand(verb).stopsServing);
 
+const disruptivePaths = [
+  "patch.start",
+  "drills.start",
+  "databases.restore",
+  "databases.follow",
+  "databases.cutOver",
+];
+
 /** `input` is raw: the procedure validates it later. */
 export async function isDisruptive(
   { fleet, plans }: Services,
@@ -13,7 +21,7 @@ export async function isDisruptive(
   input: unknown,
 ): Promise<boolean> {
   const { confirm, planId, verb, cluster, host } = (input ?? {}) as Record<string, unknown>;
-  if (confirm === true || path === "patch.start" || path === "drills.start") return true;
+  if (confirm === true || disruptivePaths.includes(path)) return true;
   if (path === "deployments.start") {
     const id = idInput.safeParse(planId).data;
     return id !== undefined && Boolean((await plans.get(id))?.report.endings?.length);

@@ -2,6 +2,7 @@
 export * from "./context.ts";
 export * from "./context-contacts.ts";
 export * from "./context-controllers.ts";
+export * from "./context-databases.ts";
 export * from "./context-doctor.ts";
 export * from "./context-drills.ts";
 export * from "./context-history.ts";

@@ -2,6 +2,7 @@
 import { alerts, incidents } from "./procedures/alerts.ts";
 import { audit } from "./procedures/audit.ts";
 import { controllers } from "./procedures/controllers.ts";
+import { databases } from "./procedures/databases.ts";
 import { deployments } from "./procedures/deployments.ts";
 import { doctor } from "./procedures/doctor.ts";
 import { drills } from "./procedures/drills.ts";
@@ -31,6 +32,7 @@ export const appRouter = router({
   wlbs,
   clusters,
   mscs,
+  databases,
   intent,
   plans,
   deployments,

@@ -6,6 +6,7 @@ import { twoPairsYaml } from "./fleet-file.ts";
 type SampleIds = Record<"webJob" | "plan" | "hash" | "deployment" | "report" | "incident", string>;
 
 const [web, data] = [{ cluster: "web" }, { cluster: "data" }];
+const sql = { ...data, group: "sql" };
 
 /** The procedures that a limited role may call, each with an input and the status for a role limited to other clusters. */
 export const sampleRequests = (
@@ -47,6 +48,16 @@ export const sampleRequests = (
   "mscs.validations": [{}, 200],
   "mscs.agents": [data, 403],
   "mscs.agentForm": [{ ...data, agent: "ocf:heartbeat:nginx" }, 403],
+  "databases.get": [sql, 403],
+  // The group has no replicated database.
+  "databases.samples": [{ ...sql, from: 0 }, 403, 404],
+  "databases.create": [{ ...sql, name: "app" }, 403, 404],
+  "databases.restart": [sql, 403, 404],
+  "databases.backUp": [sql, 403, 404],
+  "databases.planRestore": [sql, 403, 404],
+  "databases.restore": [{ ...sql, confirm: "data/sql" }, 403, 404],
+  "databases.follow": [sql, 403, 404],
+  "databases.cutOver": [sql, 403, 404],
   "history.availability": [{}, 200],
   "history.periods": [{ service: "web/http", from: 0 }, 404],
   "history.metrics": [{ service: "web/http", from: 0 }, 404],

@@ -4,6 +4,7 @@ import type { Refusal } from "@bulkhead/core/fleet";
 import { formatFleet, parseFleet } from "@bulkhead/spec";
 import type { ApiContext, Caller, DeploymentView, Missing, PlanView } from "../context.ts";
 import type { FleetSnapshot } from "../snapshot.ts";
+import { memoryDatabases } from "./memory-databases.ts";
 import { memoryMscs } from "./memory-mscs.ts";
 
 export const admin: Caller = { kind: "user", id: "u1", name: "Ada", role: "admin", clusters: null };
@@ -52,6 +53,7 @@ export function memoryContext(actor: Caller | null): MemoryContext {
     fleetParts(context, note),
     deployParts(context, note),
     accountParts(context, note),
+    memoryDatabases(),
   );
 }
 

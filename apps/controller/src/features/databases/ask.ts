@@ -1,0 +1,46 @@
+/** Sends a `node.database` request to a node, and parses the answer. */
+import { managedDatabases } from "@bulkhead/core/fields";
+import { mask } from "@bulkhead/core/fleet";
+import type { DatabaseAnswer, DatabaseRequest } from "@bulkhead/core/mscs";
+import { type CommandResult, readDatabaseAnswer, readPublicKey, sealSecrets } from "@bulkhead/protocol";
+import type { Base } from "../../base/feature.ts";
+import type { NodesFeature } from "../nodes/feature.ts";
+
+export interface AskSources extends Pick<Base, "live" | "fleetCache"> {
+  hub: Pick<NodesFeature["hub"], "command" | "isOnline">;
+}
+
+/** With `offline` and `old-agent`, nothing was sent. Other codes are the node's, and `timeout` leaves the outcome unknown. */
+export type Asked<Ask extends DatabaseRequest["ask"]> =
+  | { ok: true; value: DatabaseAnswer<Ask> }
+  | { ok: false; code: CommandResult["code"] | "offline" | "old-agent" | "unreadable"; message: string };
+
+/** Never rejects. `password` is sealed to the node, whose handler gets it as the argument `password`. */
+export async function askDatabase<Request extends DatabaseRequest>(
+  { hub, live, fleetCache }: AskSources,
+  node: string,
+  request: Request,
+  { timeoutMs = 30_000, password }: { timeoutMs?: number; password?: string | undefined } = {},
+): Promise<Asked<Request["ask"]>> {
+  const inventory = live.get(node)?.inventory;
+  if (!hub.isOnline(node) || !inventory)
+    return { ok: false, code: "offline", message: `${node} is not connected to the controller.` };
+  if (!inventory.understands?.includes(managedDatabases))
+    return { ok: false, code: "old-agent", message: `The agent on ${node} is too old. Update it.` };
+  const args: Record<string, string> = { request: JSON.stringify(request) };
+  if (password !== undefined) {
+    const key = readPublicKey(fleetCache.node(node)?.sealingKey ?? "", "x25519");
+    if (!key.ok) return { ok: false, code: "failed", message: `Enroll ${node} again.` };
+    // No bundle has generation 0.
+    args.sealed = sealSecrets({ named: { password } }, key.value, { node, generation: 0 });
+  }
+  const { code, message, data } = await hub.command({ node, verb: "node.database", args, timeoutMs });
+  if (code !== "ok")
+    return {
+      ok: false,
+      code,
+      message: (password ? message.replaceAll(password, mask) : message).slice(0, 2_000),
+    };
+  const answer = readDatabaseAnswer<Request["ask"]>(request.ask, data);
+  return answer.ok ? answer : { ok: false, code: "unreadable", message: answer.problem };
+}

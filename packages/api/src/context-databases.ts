@@ -1,0 +1,110 @@
+/** Replicated PostgreSQL databases: their status, and the work that is done on them. */
+import type { Refusal } from "@bulkhead/core/fleet";
+import type { DatabaseStatus } from "@bulkhead/core/mscs";
+import type { Actor, Missing } from "./context.ts";
+
+/** A pair, and its group that has the database. */
+export interface DatabaseTarget {
+  cluster: string;
+  group: string;
+}
+
+export interface DatabaseServer {
+  node: string;
+  /** Null while its server is not known to run. */
+  role: "primary" | "replica" | "follower" | null;
+  status: DatabaseStatus | null;
+  /** When `status` was read, in epoch milliseconds. */
+  readAt: number | null;
+  /** Why there is no status. */
+  error: string | null;
+}
+
+export interface DatabaseView extends DatabaseTarget {
+  resource: string;
+  port: number;
+  /** The group's addresses, to which clients connect. */
+  addresses: string[];
+  /** The primary comes first. */
+  servers: DatabaseServer[];
+  /** One for each database, as its owner. `uri` has no password. */
+  connections: { database: string; user: string; uri: string }[];
+  /** Null until the primary has been read twice. */
+  transactionsPerSecond: number | null;
+  /** The name of the server's log, as a unit of `nodes.logs`. */
+  logName: string;
+  /** Null unless the database follows an outside primary. */
+  following: {
+    source: string;
+    state: "copying" | "streaming" | "interrupted";
+    lagBytes: number | null;
+  } | null;
+}
+
+/** The backups that Bulkhead takes of a database. */
+export interface DatabaseBackupView {
+  machine: string;
+  /** The repository's directory or bucket. */
+  place: string;
+  lastTest: { passedAt: number; durationMs: number; job: string } | null;
+  /** Null if a later job has succeeded. */
+  lastFailure: { at: number; message: string; job: string } | null;
+  runningJob: string | null;
+}
+
+/** One value per step, or null if nothing was read in it. */
+export interface DatabaseSamples {
+  stepMs: number;
+  /** The start of each step. */
+  times: number[];
+  connections: (number | null)[];
+  connectionLimit: (number | null)[];
+  transactionsPerSecond: (number | null)[];
+  oldestTransactionS: (number | null)[];
+  /** The size of all databases. */
+  bytes: (number | null)[];
+  /** How full the file system of the data is, in percent. */
+  disk: (number | null)[];
+  lagBytes: (number | null)[];
+}
+
+export interface CreatedDatabase {
+  /** It has the generated password, which is not stored. */
+  uri: string;
+  /** Null if the new user could log in at the group's address. */
+  loginError: string | null;
+}
+
+export interface RestorePlan {
+  /** The label of the backup that the restore starts from. */
+  backup: string;
+  backupAt: number;
+  bytes: number;
+  dataDir: string;
+  /** What will be lost, and what is kept. */
+  consequences: string[];
+}
+
+type Outcome<T> = Promise<T | { refusals: Refusal[] } | Missing>;
+type StartedJob = Outcome<{ id: string }>;
+
+export interface DatabasesContext {
+  /** Null for a group without a replicated PostgreSQL. */
+  get(target: DatabaseTarget): Promise<DatabaseView | Missing | null>;
+  samples(query: DatabaseTarget & { from: number }): Promise<DatabaseSamples | Missing>;
+  create(
+    actor: Actor,
+    request: DatabaseTarget & { name: string; isForReplication: boolean },
+  ): Outcome<CreatedDatabase>;
+  restart(actor: Actor, target: DatabaseTarget): StartedJob;
+}
+
+export interface DatabaseJobsContext {
+  /** Null unless Bulkhead takes the backups. The names are spelled as in the plan. */
+  backup(target: DatabaseTarget): Promise<DatabaseBackupView | null>;
+  backUp(actor: Actor, request: DatabaseTarget & { testOnly: boolean }): StartedJob;
+  planRestore(request: DatabaseTarget & { at: number | null }): Outcome<RestorePlan>;
+  restore(actor: Actor, request: DatabaseTarget & { at: number | null; confirm: string }): StartedJob;
+  follow(actor: Actor, target: DatabaseTarget): StartedJob;
+  cutOver(actor: Actor, request: DatabaseTarget & { isSourceLost: boolean }): StartedJob;
+}

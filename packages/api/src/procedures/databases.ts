@@ -1,0 +1,66 @@
+/** `databases.*`: a pair's replicated PostgreSQL. Follow and cancel its jobs with `jobs.*`. */
+import * as z from "zod";
+import { lineInput, nameInput } from "../inputs.ts";
+import { needs, router } from "../trpc.ts";
+import { unwrap } from "./http-errors.ts";
+import { jobOf } from "./patch.ts";
+
+const target = z.strictObject({ cluster: nameInput, group: nameInput });
+const time = z.number().int().min(0).max(8.64e15);
+const restorePoint = target.extend({ at: time.nullable().default(null) });
+
+const databaseName = z
+  .string()
+  .regex(/^[A-Za-z_][\w-]{0,62}$/, "Enter up to 63 letters, digits, _ and -, starting with a letter.");
+
+export const databases = router({
+  /** The servers, connection strings and backups. Null for a group without a replicated PostgreSQL. */
+  get: needs("see", "pair")
+    .input(target)
+    .query(async ({ ctx, input }) => {
+      const view = unwrap(await ctx.databases.get(input));
+      if (view === null) return null;
+      const { cluster, group } = view;
+      return { ...view, backup: await ctx.databaseJobs.backup({ cluster, group }) };
+    }),
+
+  /** Connections, transactions, size, disk usage and replication lag since `from`, for up to 31 days. */
+  samples: needs("see", "pair")
+    .input(target.extend({ from: time }))
+    .query(async ({ ctx, input }) => unwrap(await ctx.databases.samples(input))),
+
+  /** Creates a user and a database of that name, or only a user for a follower. The password is returned once. */
+  create: needs("deploy", "pair")
+    .input(target.extend({ name: databaseName, isForReplication: z.boolean().default(false) }))
+    .mutation(async ({ ctx, input }) => unwrap(await ctx.databases.create(ctx.actor, input))),
+
+  /** Restarts the replica, and then moves the database to it. */
+  restart: needs("operate", "pair")
+    .input(target)
+    .mutation(async ({ ctx, input }) => jobOf(ctx, unwrap(await ctx.databases.restart(ctx.actor, input)))),
+
+  /** Takes a backup. With `testOnly`, it restores the latest backup beside the repository instead. */
+  backUp: needs("operate", "pair")
+    .input(target.extend({ testOnly: z.boolean().default(false) }))
+    .mutation(async ({ ctx, input }) => jobOf(ctx, unwrap(await ctx.databaseJobs.backUp(ctx.actor, input)))),
+
+  /** Says what a restore would lose and keep, and changes nothing. A null `at` is the end of the archive. */
+  planRestore: needs("deploy", "pair")
+    .input(restorePoint)
+    .mutation(async ({ ctx, input }) => unwrap(await ctx.databaseJobs.planRestore(input))),
+
+  /** Restores the database to a point in time, and keeps the previous data. `confirm` is the service's ID. */
+  restore: needs("deploy", "pair")
+    .input(restorePoint.extend({ confirm: lineInput(300) }))
+    .mutation(async ({ ctx, input }) => jobOf(ctx, unwrap(await ctx.databaseJobs.restore(ctx.actor, input)))),
+
+  /** Copies the source again, and keeps the previous data. */
+  follow: needs("deploy", "pair")
+    .input(target)
+    .mutation(async ({ ctx, input }) => jobOf(ctx, unwrap(await ctx.databaseJobs.follow(ctx.actor, input)))),
+
+  /** Stops following, and takes writes. 409 while the source takes writes or WAL is missing, unless `isSourceLost`. */
+  cutOver: needs("deploy", "pair")
+    .input(target.extend({ isSourceLost: z.boolean().default(false) }))
+    .mutation(async ({ ctx, input }) => jobOf(ctx, unwrap(await ctx.databaseJobs.cutOver(ctx.actor, input)))),
+});

@@ -1,0 +1,22 @@
+/** The database parts of the in-memory context. No group has a database. */
+import type { ApiContext, Missing } from "../context.ts";
+import type { DatabaseTarget } from "../context-databases.ts";
+
+const none = async ({ group }: DatabaseTarget): Promise<Missing> => ({
+  missing: `A database in ${group}`,
+  cure: "There is none.",
+});
+
+const noJob = (_by: unknown, target: DatabaseTarget): Promise<Missing> => none(target);
+
+export const memoryDatabases = (): Pick<ApiContext, "databases" | "databaseJobs"> => ({
+  databases: { get: async () => null, samples: none, create: noJob, restart: noJob },
+  databaseJobs: {
+    backup: async () => null,
+    backUp: noJob,
+    planRestore: none,
+    restore: noJob,
+    follow: noJob,
+    cutOver: noJob,
+  },
+});
