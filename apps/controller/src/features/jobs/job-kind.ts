@@ -28,6 +28,8 @@ export interface JobKind {
   readonly locking: "up-front" | "per-step" | "never";
   /** Shown before a user cancels a job. */
   readonly cancelEffect: string;
+  /** For a kind that shares its name with another feature's. The kind without this method runs the remaining jobs. */
+  owns?(row: JobRow): boolean;
   /** Runs the steps. After a restart, a takeover or an unexpected error, it is called again and must continue from the stored steps. */
   run(job: Job, isResumed: boolean): Promise<void>;
   /** Describes the state that the job leaves behind. It may be called more than once. */

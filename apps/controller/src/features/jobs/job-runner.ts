@@ -20,7 +20,7 @@ export class JobRunner {
   changes = 0;
   readonly #db: JobRunnerOptions["db"];
   readonly #services: JobServices;
-  readonly #kinds = new Map<string, JobKind>();
+  readonly #kinds: JobKind[] = [];
   readonly #stop = new AbortController();
   /** By ID, oldest first. */
   readonly #running = new Map<string, RunningJob>();
@@ -40,12 +40,13 @@ export class JobRunner {
   }
 
   register(kind: JobKind): void {
-    this.#kinds.set(kind.name, kind);
+    this.#kinds.push(kind);
   }
 
-  kind(name: JobRow["kind"]): JobKind {
-    const kind = this.#kinds.get(name);
-    if (!kind) throw new Error(`Unknown job kind: ${name}`);
+  kind(row: JobRow): JobKind {
+    const named = this.#kinds.filter(({ name }) => name === row.kind);
+    const kind = named.find((one) => one.owns?.(row)) ?? named.find((one) => !one.owns);
+    if (!kind) throw new Error(`Unknown job kind: ${row.kind}`);
     return kind;
   }
 
@@ -167,7 +168,7 @@ export class JobRunner {
   }
 
   #start(rows: readonly JobRow[], { isResumed }: { isResumed: boolean }): void {
-    const jobs = rows.map((row) => new RunningJob(row, this.kind(row.kind), this.#services));
+    const jobs = rows.map((row) => new RunningJob(row, this.kind(row), this.#services));
     // Steps that were running get their locks back before any waiting step, even one of an older job.
     for (const job of jobs) job.requestLocks("running");
     for (const job of jobs) job.requestLocks("pending");

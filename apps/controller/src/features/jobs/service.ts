@@ -68,7 +68,7 @@ const heldCancelEffect =
 
 function jobView(stored: JobRow, runner: JobRunner): JobView {
   const { input: _input, steps, ...row } = stored;
-  const kind = runner.kind(row.kind);
+  const kind = runner.kind(stored);
   const job = row.state === "running" ? runner.get(row.id) : null;
   return {
     ...row,
