@@ -31,6 +31,7 @@ const entryPoints = {
   "mscs-policy": join(checkout, "agents/mscs/src/read-policy.ts"),
   "mscs-foreign": join(checkout, "agents/mscs/src/foreign/foreign-program.ts"),
   "mscs-terms": join(checkout, "agents/mscs/src/witness/term-program.ts"),
+  "mscs-backup-task": join(checkout, "agents/mscs/src/backups/task-program.ts"),
 };
 
 /** The agent needs only counters. All of prom-client (push gateway, `cluster`, OpenTelemetry) costs 5 MB per host. */

@@ -1,0 +1,117 @@
+/** Brings pgBackRest's files and units in line with the repositories in the machine's policy. */
+import { chown, readFile, rename, rm, statfs } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import type { Repository } from "@bulkhead/core/fleet";
+import { declaredDatabases } from "@bulkhead/core/mscs";
+import { resolveSecrets, secretsUsedBy } from "@bulkhead/core/secrets";
+import { executeOk } from "@bulkhead/pacemaker";
+import type { BundleSecrets } from "@bulkhead/protocol";
+import { readOrNull, replaceFile, writeIfChanged } from "../files.ts";
+import { unsandboxed } from "../outside-sandbox.ts";
+import { clientsOf, configText, type Member, nodesText, tlsFiles } from "./config-text.ts";
+import { type Host, installationOf, repositoryOfStanza } from "./context.ts";
+import { backupConfigFile, configFile, outputOf } from "./programs.ts";
+import { ensurePgBackRest } from "./software.ts";
+import { installUnits, serverFiles, timerFiles } from "./units.ts";
+
+const firstVersionWithBundles = 39;
+
+/** Only an empty directory changes its owner, so a mistyped path cannot hand other files to postgres. */
+const claimScript = `umask 022
+mkdir -p -- "$1" || exit
+[ "$(stat -L -c %U -- "$1")" != postgres ] || exit 0
+if ls -A -- "$1/" | grep -qvxF lost+found; then
+  echo "$1 has other files. Choose an empty directory, or give it to the user postgres if it is a backup repository." >&2
+  exit 1
+fi
+chown postgres: -- "$1" && chmod 750 -- "$1"`;
+
+const scheduleFile = ({ stateDir }: Host): string => join(stateDir, "backup-schedules.json");
+
+export async function setUp(host: Host, secrets: BundleSecrets): Promise<void> {
+  const { run, paths, node, policy } = host;
+  const named = secrets.named ?? {};
+  const listed = policy?.repositories ?? [];
+  if (listed.length === 0) return remove(host);
+  const tls = secrets.backupTls;
+  if (tls === undefined) throw new Error("The policy has backups, but no certificate for pgBackRest.");
+  const missing = secretsUsedBy(listed).find((id) => !Object.hasOwn(named, id));
+  if (missing !== undefined) throw new Error(`The backups need the secret ${missing}, which was not sent.`);
+  const version = await ensurePgBackRest(run);
+  const members: Member[] = [];
+  for (const repository of resolveSecrets(listed, named))
+    members.push({
+      repository,
+      database: repository.machine.node === node ? null : await databaseOf(host, repository),
+    });
+  const text = configText(host, members, version >= firstVersionWithBundles);
+  const stored = listed.filter(({ machine, s3 }) => machine.node === node && s3 === null);
+  for (const directory of new Set([paths.work, ...stored.map((one) => one.directory)]))
+    outputOf("Creating a directory", await unsandboxed(run)("sh", ["-c", claimScript, "sh", directory]));
+  const files = tlsFiles(paths);
+  for (const part of ["caCert", "cert", "key"] as const) await writePrivate(host, files[part], tls[part]);
+  await writePrivate(host, configFile(paths), text);
+  await applySchedules(host, await readSchedules(host));
+}
+
+async function databaseOf(host: Host, { group }: Repository): Promise<Member["database"]> {
+  const databases = host.policy?.service === "mscs" ? declaredDatabases(host.policy.mscs) : [];
+  const resource = databases.find((one) => one.group.name === group)?.resource.name ?? "";
+  // The resource agent reports an unusable installation. Once that is fixed, the archiver runs in the data directory.
+  const { data } = await installationOf(host, { group, resource }).catch(() => ({ data: null }));
+  const { blocks, bsize } = await (data === null
+    ? statfs("/var/lib")
+    : statfs(join(data, "pg_wal")).catch(() => statfs(dirname(data))));
+  return { data: data ?? "/proc/self/cwd", queueBytes: Math.floor((blocks * bsize) / 4) };
+}
+
+/** The file has its owner before it has its name, because the archiver can read it at any time. */
+async function writePrivate({ run }: Host, path: string, text: string): Promise<void> {
+  if ((await readOrNull(path))?.toString() === text) return;
+  const uid = Number(await executeOk(run, ["id", "-u", "postgres"]));
+  await replaceFile(`${path}.new`, text, { mode: 0o600, isDurable: true });
+  await chown(`${path}.new`, uid, -1);
+  await rename(`${path}.new`, path);
+}
+
+/** The nodes' data directories, by stanza. */
+export async function readSchedules(host: Host): Promise<Map<string, string>> {
+  const text = (await readOrNull(scheduleFile(host)))?.toString() ?? "[]";
+  return new Map(JSON.parse(text) as [string, string][]);
+}
+
+export async function schedule(
+  host: Host,
+  { stanza, dataDir }: Record<"stanza" | "dataDir", string>,
+): Promise<void> {
+  repositoryOfStanza(host, stanza);
+  if (!dataDir.startsWith("/")) throw new Error("The data directory must be an absolute path.");
+  await applySchedules(host, (await readSchedules(host)).set(stanza, dataDir));
+}
+
+async function applySchedules(host: Host, directories: ReadonlyMap<string, string>): Promise<void> {
+  const { paths, node, policy } = host;
+  const repositories = policy?.repositories ?? [];
+  const scheduled = repositories.flatMap((repository) => {
+    const data = directories.get(repository.stanza);
+    return repository.machine.node === node && data !== undefined ? [{ repository, data }] : [];
+  });
+  const nodes = scheduled.map(({ repository, data }) => nodesText(repository, data, paths)).join("");
+  if (scheduled.length === 0) await rm(backupConfigFile(paths), { force: true });
+  else await writePrivate(host, backupConfigFile(paths), (await readFile(configFile(paths), "utf8")) + nodes);
+  // Those of removed stanzas stay, so that the timers return if that deployment is rolled back.
+  await writeIfChanged(scheduleFile(host), JSON.stringify([...directories]), 0o600);
+  const units = scheduled.flatMap(({ repository }) => Object.entries(timerFiles(repository, paths)));
+  const server = clientsOf(repositories, node).size > 0 ? serverFiles(paths) : {};
+  await installUnits(host, { ...server, ...Object.fromEntries(units) });
+}
+
+async function remove(host: Host): Promise<void> {
+  const { paths } = host;
+  if ((await readOrNull(tlsFiles(paths).caCert)) === null) return;
+  await installUnits(host, {});
+  const { caCert, cert, key } = tlsFiles(paths);
+  // The CA's certificate is written first and removed last, so it shows that something is left.
+  for (const path of [backupConfigFile(paths), configFile(paths), key, cert, caCert])
+    await rm(path, { force: true });
+}
