@@ -1,4 +1,4 @@
-/** Builds the Debian package: the npm package's files, the pinned Node, a systemd unit and maintainer scripts. */
+/** Builds the Debian package: the npm package's files, the pinned Node, systemd units and maintainer scripts. */
 import { execFileSync } from "node:child_process";
 import fs from "node:fs";
 import path from "node:path";
@@ -17,6 +17,8 @@ const depends = [
   "libstdc++6 (>= 10)",
   "postgresql (>= 15) | postgresql-client (>= 15)",
 ];
+
+const units = ["bulkhead.service", "bulkhead-server-backup.service", "bulkhead-server-backup.timer"];
 
 const command = `#!/bin/sh
 exec /usr/lib/bulkhead/${nodePackage}/bin/node --use-system-ca ${semiSpaceFlag} /usr/lib/bulkhead/dist/bulkhead.mjs "$@"
@@ -45,7 +47,10 @@ export async function packForDebian(content: string, target: string): Promise<st
   fs.writeFileSync(place("usr/share/doc/bulkhead/copyright"), copyright(content));
   fs.writeFileSync(place("usr/bin/bulkhead"), command, { mode: 0o755 });
   const program = path.join(content, "dist/bulkhead.mjs");
-  fs.copyFileSync(path.join(scripts, "bulkhead.service"), place("usr/lib/systemd/system/bulkhead.service"));
+  for (const unit of units)
+    fs.copyFileSync(path.join(scripts, unit), place(`usr/lib/systemd/system/${unit}`));
+  fs.copyFileSync(path.join(scripts, "nightly-backup"), place("usr/lib/bulkhead/nightly-backup"));
+  fs.chmodSync(place("usr/lib/bulkhead/nightly-backup"), 0o755);
   for (const [shell, file] of Object.entries(completionFiles))
     fs.writeFileSync(place(file), await run(process.execPath, [program, "completion", shell]));
   for (const script of ["postinst", "prerm", "postrm"]) {
