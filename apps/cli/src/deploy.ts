@@ -46,16 +46,24 @@ export function overrideOption(): Option {
     .default([]);
 }
 
-/** Removals go to stderr so that they also appear in a script's log. */
-export async function deployPlan(
+export async function deployPlan(session: Session, plan: PlanView, options: DeployOptions): Promise<void> {
+  const deployment = await runPlan(session, plan, options);
+  if (deployment !== null && session.json()) printReport(true, deployment, deploymentText);
+}
+
+/**
+ * Returns null if the plan is refused. With --json, the caller prints the deployment. Removals go to stderr so that they also
+ * appear in a script's log.
+ */
+export async function runPlan(
   session: Session,
   plan: PlanView,
   { wait, yes, override, rollback, comment, confirm }: DeployOptions,
-): Promise<void> {
+): Promise<DeploymentView | null> {
   if (plan.report.plan === null) {
     printReport(session.json(), plan, planText);
     process.exitCode = 1;
-    return;
+    return null;
   }
   printRemovals(plan, "stderr");
   if (!session.json()) printReport(false, plan, () => `${planText(plan)}\n`);
@@ -74,8 +82,9 @@ export async function deployPlan(
     comment,
   });
   const finished = wait ? await waitForDeployment(api, started) : started;
-  printReport(session.json(), finished, deploymentText);
+  if (!session.json()) printReport(false, finished, deploymentText);
   if (finished.state === "refused" || finished.state === "failed") process.exitCode = 1;
+  return finished;
 }
 
 /** Describes what needs confirmation, or returns null. Reverting your own change needs none. */

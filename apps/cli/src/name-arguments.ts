@@ -54,6 +54,7 @@ const exceptions: readonly [RegExp, NameInput][] = [
   [/^restart name$/, { kinds: restartKinds, spell: unique }],
   [/^wlbs set-unit rule$/, { kinds: ["rule"], spell: fullName, isLocal: true, needsName: true }],
   [/^move service$/, { kinds: ["group"], spell: qualified }],
+  [/^database \S+ service$/, { kinds: ["group"], spell: fullName }],
   [/^nodes (?!token)\S+ name$/, { kinds: nodeKinds, spell: plain }],
   [/^(silence|work)( \S+)? name$|^support-bundle cluster/, { kinds: machines, spell: plain }],
   [/ --(only|cluster) names?$/, { kinds: placeKinds, spell: plain }],

@@ -9,6 +9,7 @@ import { addAvailability } from "./commands/availability.ts";
 import { addCompletion } from "./commands/completion.ts";
 import { addControllers } from "./commands/controllers.ts";
 import { addCredentials } from "./commands/credentials.ts";
+import { addDatabase } from "./commands/database.ts";
 import { addDeployments } from "./commands/deployments.ts";
 import { addDoctor } from "./commands/doctor.ts";
 import { addDrill } from "./commands/drill.ts";
@@ -74,6 +75,7 @@ export function buildProgram(session: Session, firstWord?: string): Command {
     addMove,
     addRestart,
     addNodesLogs,
+    addDatabase,
     addNodes,
     addInit,
     addPlan,

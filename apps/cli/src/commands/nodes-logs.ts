@@ -1,4 +1,4 @@
-/** `bulkhead nodes logs`: prints a node's logs, and optionally follows them. */
+/** `bulkhead logs` and `bulkhead nodes logs`: prints the logs of a node or database, and optionally follows them. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LogQuery, NodeLogs } from "@bulkhead/api";
@@ -10,6 +10,7 @@ import { countParser, timeParser } from "../option-values.ts";
 import { print, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
 import { terminalWidth, writeLine } from "../terminal.ts";
+import { findServerLog } from "./database/server-log.ts";
 
 interface LogOptions {
   unit?: string;
@@ -25,8 +26,10 @@ const followEveryMs = 2_000;
 export function addNodesLogs(nodes: Command, session: Session): void {
   nodes
     .command("logs")
-    .description("show a node's logs: those of Bulkhead's units and of the units in the fleet file")
-    .argument("<node>")
+    .description(
+      "show a database's log, or a node's: those of Bulkhead's units and of the units in the fleet file",
+    )
+    .argument("<node>", "a node, or a database's service, such as sql, for the log of its PostgreSQL server")
     .option("-u, --unit <unit>", 'only this unit; "bulkhead nodes show" lists them')
     .option("-n, --lines <n>", `number of lines, up to ${linesMax}`, countParser(linesMax), 200)
     .option("--since <time>", `only lines at or after this time: ${timeExamples}`, timeParser("from"))
@@ -35,7 +38,15 @@ export function addNodesLogs(nodes: Command, session: Session): void {
       nodes.createOption("-f, --follow", "keep printing new lines").default(false).conflicts("until"),
     )
     .action(async (name: string, { unit, lines, since, until, follow }: LogOptions) => {
-      const query = { name, unit: unit ?? null, lines, since: since ?? null, until: until ?? null };
+      const server = await findServerLog(session, name, unit);
+      const query = {
+        name,
+        unit: unit ?? null,
+        ...server,
+        lines,
+        since: since ?? null,
+        until: until ?? null,
+      };
       const logs = await session.api().nodes.logs.query(query);
       if (follow) return await followLogs(session, query, logs);
       if (logs.hasMore && !session.json())

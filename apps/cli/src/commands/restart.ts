@@ -1,4 +1,4 @@
-/** `bulkhead restart`: restarts the server behind a port rule. */
+/** `bulkhead restart`: restarts the server behind a port rule, or a replicated database. */
 import { formatList, shellWord } from "@bulkhead/core/fleet";
 import { type FleetObject, fullName, resolveName } from "@bulkhead/core/names";
 import type { Command } from "commander";
@@ -7,23 +7,23 @@ import { loadNames } from "../fleet-names.ts";
 import { restartKinds } from "../name-arguments.ts";
 import { printReport, type ServicesAt } from "../output.ts";
 import type { Session } from "../session.ts";
+import { databaseOf, groupNamed } from "./database/find.ts";
+import { reportJob } from "./database/job.ts";
 import { setExitCode } from "./wlbs/outcomes.ts";
 
 export function addRestart(program: Command, session: Session): void {
   program
     .command("restart")
     .description(
-      "restart a port rule's server where it fails, or on one host; exits with 1 if it still fails",
+      "restart a replicated database, or a port rule's server where it fails or on one host; exits with 1 if it still fails",
     )
-    .argument("<name>", "a port rule, a cluster or a host")
+    .argument("<name>", "a database's service, a port rule, a cluster or a host")
     .argument("[unit]", "the systemd unit, if the port rules name several")
     .option("--yes", "restart it on the named host even if it is serving clients", false)
     .action(async (name: string, unit: string | undefined, { yes }: { yes: boolean }) => {
-      const [object] = resolveName(await loadNames(session), name, restartKinds);
-      if (!object?.cluster)
-        throw new Failure(
-          `${name} is not a port rule, cluster or host. For a resource of a pair, use bulkhead mscs restart.`,
-        );
+      const all = await loadNames(session);
+      const [object] = resolveName(all, name, restartKinds);
+      if (!object?.cluster) return await restartDatabase(session, all, { name, unit });
       const outcomes = await session.api().nodes.restartUnit.mutate({
         cluster: object.cluster,
         unit: unit ?? (await onlyUnit(session, object)),
@@ -35,6 +35,21 @@ export function addRestart(program: Command, session: Session): void {
       );
       setExitCode(outcomes);
     });
+}
+
+async function restartDatabase(
+  session: Session,
+  all: readonly FleetObject[],
+  { name, unit }: { name: string; unit: string | undefined },
+): Promise<void> {
+  const target = groupNamed(all, name);
+  if (target === null || (await databaseOf(session, target)) === null)
+    throw new Failure(
+      `${name} is not a port rule, cluster or host. For a resource of a pair, use bulkhead mscs restart.`,
+    );
+  if (unit !== undefined)
+    throw new Failure(`${name} is a database, so omit the unit.`, { exitCode: 2, wantsHint: false });
+  await reportJob(session, await session.api().databases.restart.mutate(target));
 }
 
 async function onlyUnit(session: Session, object: FleetObject): Promise<string> {

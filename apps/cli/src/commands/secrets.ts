@@ -1,13 +1,12 @@
 /** `bulkhead secrets`: named secrets that the fleet file refers to. */
 
-import { text } from "node:stream/consumers";
 import type { SecretView } from "@bulkhead/api";
 import { secretReference } from "@bulkhead/core/secrets";
-import { limitedStdin } from "@bulkhead/runtime/user-input";
 import type { Command } from "commander";
 import { Failure } from "../failure.ts";
 import { print, table, timeText } from "../output.ts";
 import { promptFor } from "../prompt.ts";
+import { pipedSecret } from "../secret-input.ts";
 import type { Session } from "../session.ts";
 
 interface Scope {
@@ -51,9 +50,8 @@ export function addSecrets(program: Command, session: Session): void {
     });
 }
 
-/** A byte-order mark and the final line break are not part of the value. */
 async function readValue(name: string): Promise<string> {
-  if (!process.stdin.isTTY) return (await text(limitedStdin())).replace(/^\ufeff|\r?\n$/g, "");
+  if (!process.stdin.isTTY) return await pipedSecret();
   const [value = "", again] = await promptFor(
     { question: `Value for ${name}:`, isSecret: true },
     { question: "Confirm value:", isSecret: true },

@@ -11,6 +11,8 @@ import { everyKind } from "../name-arguments.ts";
 import { machineWord, printReport, table } from "../output.ts";
 import type { Session } from "../session.ts";
 import { isTerminal } from "../terminal.ts";
+import { databaseOf } from "./database/find.ts";
+import { databaseText } from "./database/format.ts";
 import { groupTable, lagLines, showText } from "./mscs/format.ts";
 import { showNode } from "./nodes-show.ts";
 import { servicesNamed, statusReport } from "./status.ts";
@@ -43,8 +45,17 @@ async function showService(session: Session, fleet: FleetSnapshot, object: Fleet
   const name = fullName(object).split("/").slice(0, 2).join("/");
   const services = servicesNamed(fleet.services, name);
   const status = session.json() ? "" : await statusReport(session, fleet, { name, services });
-  for (const service of services)
-    printReport(session.json(), service, () => [status, partsText(fleet, service, object)].join("\n\n"));
+  for (const service of services) {
+    const { tier, cluster, name: group } = service;
+    const database = tier === "mscs" ? await databaseOf(session, { cluster, group }) : null;
+    printReport(session.json(), database ? { ...service, database } : service, () =>
+      [
+        status,
+        partsText(fleet, service, object),
+        ...(database ? [databaseText(database, fleet.at)] : []),
+      ].join("\n\n"),
+    );
+  }
 }
 
 function partsText(

@@ -1,4 +1,5 @@
 /** `databases.*`: a pair's replicated PostgreSQL. Follow and cancel its jobs with `jobs.*`. */
+import { databaseNameHint, databaseNamePattern } from "@bulkhead/core/mscs";
 import * as z from "zod";
 import { lineInput, nameInput } from "../inputs.ts";
 import { needs, router } from "../trpc.ts";
@@ -9,9 +10,7 @@ const target = z.strictObject({ cluster: nameInput, group: nameInput });
 const time = z.number().int().min(0).max(8.64e15);
 const restorePoint = target.extend({ at: time.nullable().default(null) });
 
-const databaseName = z
-  .string()
-  .regex(/^[A-Za-z_][\w-]{0,62}$/, "Enter up to 63 letters, digits, _ and -, starting with a letter.");
+const databaseName = z.string().regex(databaseNamePattern, databaseNameHint);
 
 export const databases = router({
   /** The servers, connection strings and backups. Null for a group without a replicated PostgreSQL. */

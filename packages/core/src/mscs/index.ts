@@ -32,8 +32,16 @@ export * from "./commands/table.ts";
 export * from "./databases/clients.ts";
 export * from "./databases/cutover.ts";
 export * from "./databases/declared.ts";
-export { managedDatabases, type Source, sourceName } from "./databases/fields.ts";
+export {
+  databaseNameHint,
+  databaseNamePattern,
+  managedDatabases,
+  type Source,
+  secretOnly,
+  sourceName,
+} from "./databases/fields.ts";
 export type * from "./databases/messages.ts";
+export * from "./databases/readings.ts";
 export { restartNeed } from "./databases/setting-names.ts";
 export * from "./fencing/attempts.ts";
 export * from "./fencing/devices.ts";

@@ -13,6 +13,10 @@ import { isReservedSetting } from "./setting-names.ts";
 /** The name of the feature. It covers these fields, backups that Bulkhead takes, and the command `node.database`. */
 export const managedDatabases = "managed databases";
 
+/** The name of a user and database that Bulkhead creates. */
+export const databaseNamePattern = /^[A-Za-z_][\w-]{0,62}$/;
+export const databaseNameHint = "Enter up to 63 letters, digits, _ and -, starting with a letter.";
+
 /** A field that only a named secret can fill. */
 export const secretOnly = {
   kind: "text",

@@ -1,0 +1,93 @@
+/** `bulkhead database`: users, backups, restores and cutovers of a replicated PostgreSQL. */
+
+import { parseTimeSpan } from "@bulkhead/core/audit";
+import { type Command, InvalidArgumentError } from "commander";
+import { countParser } from "../option-values.ts";
+import { print } from "../output.ts";
+import type { Session } from "../session.ts";
+import type { BackupOptions } from "./database/backup.ts";
+import { createDatabase } from "./database/create.ts";
+import { findDatabase, targetOf } from "./database/find.ts";
+import type { FollowOptions } from "./database/follow.ts";
+import { reportJob } from "./database/job.ts";
+import { cutOver, restore } from "./database/recover.ts";
+
+type AddVerb = (name: string, description: string) => Command;
+
+const skipQuestion = "do not ask for confirmation";
+
+export function addDatabase(program: Command, session: Session): void {
+  const database = program
+    .command("database")
+    .description("create users and databases in a replicated PostgreSQL, back it up, restore it, or move in");
+  const verb: AddVerb = (name, description) =>
+    database.command(name).description(description).argument("<service>", "a group, such as sql or data/sql");
+  verb("create", "create a user and its database, and print their connection string with a new password")
+    .argument("<name>", "the name of both")
+    .option("--replication", "create only a user, with which another pair can follow this database", false)
+    .action(async (service: string, name: string, { replication }: { replication: boolean }) => {
+      const target = targetOf(await findDatabase(session, service));
+      const created = await createDatabase(session, { ...target, name, isForReplication: replication });
+      if (session.json()) print(true, created, String);
+    });
+  addBackups(verb, session);
+  addMoveIn(verb, session);
+}
+
+function addBackups(verb: AddVerb, session: Session): void {
+  verb("backup", "take a backup now; the first time, set up daily backups and test the first one")
+    .option("--machine <node>", "the machine that takes and tests the backups (default: the pair's witness)")
+    .option("--directory <dir>", "the repository's directory on that machine, or in the bucket")
+    .option("--key-secret <name>", "encrypt with this existing secret, instead of a new key")
+    .option("--s3-endpoint <host>", "store the backups in S3; the secret key is read from a prompt or stdin")
+    .option("--s3-bucket <name>", "the bucket, which must exist")
+    .option("--s3-region <name>", "the bucket's region (default: us-east-1)")
+    .option("--s3-access-key <id>", "the ID of the access key")
+    .option("--s3-ca-file <path>", "the endpoint's CA certificate, on both nodes and the backup machine")
+    .option("--yes", skipQuestion, false)
+    .action(async (service: string, options: BackupOptions) => {
+      const { backUp } = await import("./database/backup.ts");
+      await backUp(session, service, options);
+    });
+  verb("test-restore", "prove the latest backup by restoring it on the backup machine").action(
+    async (service: string) => {
+      const target = targetOf(await findDatabase(session, service));
+      await reportJob(session, await session.api().databases.backUp.mutate({ ...target, testOnly: true }));
+    },
+  );
+  verb("restore", "restore the database to a point in time, and keep its previous data")
+    .requiredOption("--to <time>", `local time, such as ${pointExamples}`, parsePoint)
+    .option("--yes", skipQuestion, false)
+    .action(async (service: string, { to, yes }: { to: number | "latest"; yes: boolean }) =>
+      restore(session, await findDatabase(session, service), { at: to === "latest" ? null : to, yes }),
+    );
+}
+
+function addMoveIn(verb: AddVerb, session: Session): void {
+  verb("follow", "copy an outside primary and follow it; without --host, copy the declared source again")
+    .option("--host <host...>", "every server that can be the source's primary")
+    .option("--port <port>", "their port (default: 5432)", countParser(65_535))
+    .option("--user <name>", "a role with REPLICATION; its password is read from a prompt or stdin")
+    .option("--tls-ca-file <path>", "require TLS, verified by this CA certificate on both nodes")
+    .option("--will-reindex", "accept another collation version; you must run REINDEX after the cutover")
+    .option("--yes", skipQuestion, false)
+    .action(async (service: string, options: FollowOptions) => {
+      const { follow } = await import("./database/follow.ts");
+      await follow(session, service, options);
+    });
+  verb("cutover", "stop following and take writes, once the source has stopped and all its WAL has arrived")
+    .option("--source-lost", "cut over without that proof; commits that have not arrived are lost", false)
+    .option("--yes", skipQuestion, false)
+    .action(async (service: string, { sourceLost, yes }: { sourceLost: boolean; yes: boolean }) =>
+      cutOver(session, await findDatabase(session, service), { isSourceLost: sourceLost, yes }),
+    );
+}
+
+const pointExamples = '"2026-12-15 14:30:05" or 20m (ago), or latest for the end of the archive';
+
+function parsePoint(text: string): number | "latest" {
+  if (text.toLowerCase() === "latest") return "latest";
+  const at = parseTimeSpan(text, Date.now())?.from ?? -1;
+  if (at < 0) throw new InvalidArgumentError(`Expected a time such as ${pointExamples}.`);
+  return at;
+}

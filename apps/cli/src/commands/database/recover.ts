@@ -1,0 +1,42 @@
+/** `bulkhead database restore` and `cutover`, which say what is at stake before they start. */
+
+import { bytes } from "@bulkhead/core/format";
+import { timeText } from "../../output.ts";
+import type { Session } from "../../session.ts";
+import { type Database, idOf, targetOf } from "./find.ts";
+import { askUnless, confirmLoss, reportJob } from "./job.ts";
+
+export async function restore(
+  session: Session,
+  database: Database,
+  { at, yes }: { at: number | null; yes: boolean },
+): Promise<void> {
+  const { databases } = session.api();
+  const request = { ...targetOf(database), at };
+  const plan = await databases.planRestore.mutate(request);
+  const point = at === null ? "the end of its archive" : `${timeText(at)} local time`;
+  await confirmLoss(yes, [
+    `This restores ${idOf(database)} to ${point}, from the backup of ${timeText(plan.backupAt)} (${bytes(plan.bytes)}).`,
+    ...plan.consequences.map((line) => `- ${line}`),
+  ]);
+  await reportJob(session, await databases.restore.mutate({ ...request, confirm: idOf(database) }));
+}
+
+export async function cutOver(
+  session: Session,
+  database: Database,
+  { isSourceLost, yes }: { isSourceLost: boolean; yes: boolean },
+): Promise<void> {
+  // If it follows nothing, the controller refuses and says why.
+  const source = database.following?.source ?? "its source";
+  const effect = `${idOf(database)} stops following ${source} for good, and takes writes.`;
+  if (isSourceLost)
+    await confirmLoss(yes, [
+      effect,
+      "- Commits that have not arrived from the source are lost.",
+      "- If the source is still running, or starts again, both take writes. Make sure that it cannot.",
+    ]);
+  else if (database.following) await askUnless(yes, effect);
+  const request = { ...targetOf(database), isSourceLost };
+  await reportJob(session, await session.api().databases.cutOver.mutate(request));
+}
