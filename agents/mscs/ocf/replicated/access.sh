@@ -75,8 +75,8 @@ create_user() {
     -c "\\password $replication_user" -c "$create_slot"
 }
 
-# write_hba FILE: the first matching entry counts, so Bulkhead's are at the top. The last two keep the admin's broader entries
-# from applying to this user.
+# write_hba FILE: the first matching entry counts, so Bulkhead's are at the top. The two rejections keep broader entries
+# from applying to the replication user. $said is empty if nothing has changed.
 write_hba() {
   local mark entries host
   mark='# Managed by Bulkhead'
@@ -87,11 +87,13 @@ write_hba() {
     done
     echo "host all $replication_user all reject $mark"
     echo "host replication $replication_user all reject $mark"
+    declared_clients "$mark"
   )
   capture become_user sh -ec 'file=$(readlink -f "$1")
-    [ "$(head -n "$(echo "$2" | wc -l)" "$file")" != "$2" ] || exit 0
+    [ "$(head -n "$(echo "$2" | wc -l)" "$file")" != "$2" ] || [ "$(grep "$3\$" "$file")" != "$2" ] || exit 0
     cp -p "$file" "$file.new"
     { echo "$2"; sed "/$3\$/d" "$file"; } >"$file.new"
     sync "$file.new"
-    mv "$file.new" "$file"' sh "$1" "$entries" "$mark"
+    mv "$file.new" "$file"
+    echo changed' sh "$1" "$entries" "$mark"
 }

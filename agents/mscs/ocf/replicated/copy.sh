@@ -1,4 +1,4 @@
-# Replaces this node's data with a new copy of the primary. It is a step of the rejoin job.
+# Replaces this node's data with a new copy of the primary, or of the source that it follows. It is a step of the rejoin job.
 # State files: mappings
 
 # The directories of the new copy, and of the data that it replaces.
@@ -49,11 +49,26 @@ copy_label() {
   chcon -h --reference="$data" "$1" 2>/dev/null || chcon -h -t postgresql_db_t "$1" 2>/dev/null || :
 }
 
+name_copy() {
+  fresh=$data.bulkhead-copy
+  [ "$content" = empty ] && kept=$data.empty || kept=$data.old
+}
+
+# fill_copy ORIGIN COMMAND...
+fill_copy() {
+  local copied="$1"
+  shift
+  mkdir -m 700 "$fresh" && chown -h "$OCF_RESKEY_user:" "$fresh" || give_up "Cannot create $fresh on $me."
+  copy_label "$fresh"
+  capture "$@" && return
+  discard_copy
+  give_up "Copying the database from $copied to $me failed: $(echo "$said" | grep -m 1 'error: ' || words)"
+}
+
 # Copies the primary into a new directory. The old one is renamed once the copy is complete, and never removed.
 copy() {
   local descent
-  fresh=$data.bulkhead-copy
-  [ "$content" = empty ] && kept=$data.empty || kept=$data.old
+  name_copy
   check_copy
   case "$standing" in none | damaged) ;; *) mark_stale || give_up "$failure on $me. Check its disk." ;; esac
   end_session || give_up "$failure on $me. Check its disk."
@@ -62,14 +77,48 @@ copy() {
   stop_server
   ask_primary "SELECT pg_terminate_backend(active_pid), pg_sleep(0.2) FROM pg_replication_slots WHERE slot_name = '$slot' AND active;
     SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE slot_name = '$slot'; $create_slot" || retry_later
-  mkdir -m 700 "$fresh" && chown -h "$OCF_RESKEY_user:" "$fresh" || give_up "Cannot create $fresh on $me."
-  copy_label "$fresh"
-  if ! capture run_base_backup; then
-    discard_copy
-    give_up "Copying the database from $peer to $me failed: $(echo "$said" | grep -m 1 'error: ' || words)"
-  fi
+  fill_copy "$peer" run_base_backup
   [ "$peer_standing" = forced ] && descent=$peer_token || descent=-
   (mark_copy "$fresh" "$descent") || give_up "Cannot write to $fresh on $me. Check its disk."
+  install_copy "$peer"
+}
+
+# A previous copy keeps running meanwhile, in case the source is lost.
+copy_source() {
+  name_copy
+  ask_primary "SELECT current_setting('server_version_num')::int / 10000, (SELECT count(*) FROM pg_tablespace WHERE spcname !~ '^pg_'),
+    (sum(pg_database_size(oid)) / 1048576)::bigint FROM pg_database WHERE has_database_privilege(oid, 'CONNECT')" ||
+    give_up "$me cannot query the source: $(words). Its user must be able to log in to the database postgres."
+  case "$said" in
+    "$major 0 "*) ;;
+    "$major "*) give_up "The source has tablespaces, which $me cannot copy. Move their tables to the default tablespace, and drop them." ;;
+    *) give_up "$me has PostgreSQL $major, but the source has ${said%% *}. Install that version on both nodes." ;;
+  esac
+  discard_copy
+  reserve_room "${data%/*}" "${said##* }"
+  note_copying
+  forget_need
+  fill_copy "the source" as_user "$programs/pg_basebackup" -w -D "$fresh" -d "$primary_connection" --checkpoint=fast --no-manifest
+  (keep_own_settings && use_data "$fresh" && make_standby) || give_up "Cannot write to $fresh on $me. Check its disk."
+  install_copy "the source"
+}
+
+# The source's settings name its own files, and its own WAL archive.
+keep_own_settings() {
+  local file previous
+  as_user rm -f "$fresh"/bulkhead.* || return
+  [ ! -e "$fresh/postgresql.auto.conf" ] || as_user mv "$fresh/postgresql.auto.conf" "$fresh/postgresql.auto.conf.source" || return
+  as_user touch "$fresh/postgresql.auto.conf" || return
+  for previous in "$data".old-* "$data"; do
+    for file in postgresql.conf pg_hba.conf pg_ident.conf; do
+      [ ! -f "$previous/$file" ] || as_user cp "$previous/$file" "$fresh/" || return
+    done
+  done
+  sync -f "$fresh"
+}
+
+# install_copy ORIGIN
+install_copy() {
   # A server that was started in the meantime must not keep running in the renamed directory.
   stop_server
   kept=$kept-$(date -u +%Y%m%d-%H%M%S)
@@ -82,6 +131,6 @@ copy() {
     give_up "Cannot move $fresh into place on $me. Check its disk."
   forget_recopy
   forget_detachment
-  log_event "copied the database from $peer"
+  log_event "copied the database from $1"
   exit
 }

@@ -8,8 +8,7 @@ rejoin_in_background() {
   ! is_job_running || return 0
   # A replica usually reconnects on its own.
   [ "$standing" != replica ] || [ "$fact_lineage" = superseded ] || has_been_detached 500 || return 0
-  if [ -e "$state/since-retry" ]; then has_retry_waited 500 || return 0; fi
-  forget_retry
+  is_retry_due || return 0
   start_job
   is_holder || return 0
   # After a switchover, the job only has to compare two WAL positions.
@@ -18,6 +17,15 @@ rejoin_in_background() {
   read_standing
   carry_out_rules answer
   write_settings
+}
+
+follow_in_background() {
+  is_job_running || ! is_retry_due || start_job
+}
+
+is_retry_due() {
+  [ ! -e "$state/since-retry" ] || has_retry_waited 500 || return 1
+  forget_retry
 }
 
 # The job has its own session, because Pacemaker kills the process group of an action that times out. It and

@@ -109,6 +109,13 @@ locate() {
   fi
 }
 
+# For the node's agent, which asks before the server runs, or before the pair exists.
+print_layout() {
+  locate
+  [ -n "$major" ] && [ "$data" != /nonexistent ] || { echo "$unusable" >&2; return 1; }
+  printf '%s\n' "$data" "$config" "$programs" "$major"
+}
+
 # Sets $pair, $peer, and the heartbeat addresses: $peer_hosts for libpq, and $all_hosts of both nodes. The
 # second network comes first, because it is usually the one without clients.
 read_members() {

@@ -81,7 +81,7 @@ set_replay() { replay=$1; }
 set_replica_lag() { replica_lag=$1 replica_lag_seconds=$2; }
 
 compose_record() {
-  local stated claims
+  local stated claims stated_content="$content"
   recall offer offer
   [ "$standing:${offer%:*}" = "shared:$token" ] || offer=
   # The winner of a term revokes its offer until the replica has a new session.
@@ -90,7 +90,9 @@ compose_record() {
   recall_last_record
   can_win_term && claims=yes || claims=no
   [ "$arbiter:$standing:$term_state" != witness:replica:none ] || [ "$answer" = silent ] || claims=soon
-  record="$standing $token ${session:--} $stated $role ${ready:-no} $content ${major:--}"
+  # A peer that doesn't know of the source yet must not take its own empty database for the pair's.
+  case "$content" in empty | missing) ! has_source || stated_content=standby ;; esac
+  record="$standing $token ${session:--} $stated $role ${ready:-no} $stated_content ${major:--}"
   record="$record ${replica_lag:-0} ${replica_lag_seconds:-0} $protocol_version ${replay:-free} ${term:--} ${last_record:--} $claims $origin"
 }
 

@@ -25,6 +25,8 @@ recall_need() {
 
 forget_need() { forget need; }
 
+use_primary() { primary_connection=$1; }
+
 # Clients can have every connection, for good if their commits wait for this node. WAL senders have their own, and run
 # simple queries too. Sets $refusal to the reason if it needed one.
 ask_primary() {
@@ -42,6 +44,7 @@ ask_through() {
 
 rejoin() {
   observe
+  ! is_following || follow_source
   [ "$peer_role" = primary ] || exit
   [ "$peer_major" = "$major" ] ||
     give_up "$me cannot be a replica, because it has PostgreSQL $major and $peer has $peer_major. Install version $peer_major on $me. If it then has several, set dataDir in the fleet file."

@@ -44,7 +44,7 @@ fail() {
 
 # Publishes the result of a check. After a change of roles, it lets Pacemaker finish starting the group first.
 report() {
-  local patience score note older previous
+  local patience score note older previous declared_error
   publish
   has_role_settled || return 0
   # A server that is full has answered, so waiting would prove nothing more.
@@ -64,7 +64,9 @@ report() {
   show bulkhead-advice "$advice"
   show bulkhead-outage "$outage"
   show bulkhead-risk "$risk"
-  show bulkhead-start-error "$start_error"
+  recall declared_error declared-error
+  show bulkhead-start-error "${start_error:-$declared_error}"
+  [ -z "$following" ] && [ ! -e "$state/shown-bulkhead-following" ] && ! has_source || show bulkhead-following "$following"
   show bulkhead-replication "$replication"
   show bulkhead-lag "$lag"
   show bulkhead-lag-seconds "$lag_seconds"

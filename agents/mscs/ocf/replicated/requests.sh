@@ -1,5 +1,5 @@
-# Takes the requests of `bulkhead mscs promote`, `recopy`, `move` and `restart`.
-# State files: chosen recopy since-chosen
+# Takes the requests of `bulkhead mscs promote`, `recopy`, `move` and `restart`, and of `bulkhead database cutover`.
+# State files: chosen recopy restart since-chosen
 
 # A fault is reported once it has lasted this long, in hundredths of a second.
 tolerance=200
@@ -14,11 +14,22 @@ take_request() {
   case "$role:$request" in
     # This one is removed once its result has been reported.
     *:check) tolerance=0; recheck_settings; return ;;
-    standby:promote | standby:recopy) ;;
+    standby:promote | standby:recopy | standby:restart | standby:cutover) ;;
+    # These were meant for a role that the node no longer has.
+    primary:restart | primary:cutover) remove_request; return ;;
     *) return ;;
   esac
   remove_request
   log_event "an admin has requested: $request"
+  case "$request" in
+    restart) remember_flag restart; recheck_settings; return ;;
+    cutover) cut_over; return ;;
+  esac
+  if is_following; then
+    # Only a cutover checks that the source has stopped.
+    [ "$request" != recopy ] || { stop_job; remember_flag recopy; forget_retry; }
+    return
+  fi
   stop_job
   read_standing
   case "$request:$peer_role" in
@@ -35,6 +46,7 @@ take_request() {
 claim_choice() { remember chosen claimed; }
 forget_choice() { forget chosen; }
 forget_recopy() { forget recopy; }
+forget_restart() { forget restart; }
 
 remove_request() {
   timeout 5 attrd_updater --private --name "bulkhead-request-$instance" --delete >/dev/null 2>&1

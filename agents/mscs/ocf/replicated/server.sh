@@ -135,6 +135,7 @@ launch_server() {
   forget_written_settings
   note_answer
   forget_detachment
+  forget_restart
   recheck_settings
   write_settings || return
   prepare_start
@@ -159,7 +160,15 @@ launch_server() {
   done
   inspect_standby
   # The output of that query says nothing about the start.
-  [ "$server" != exited ] || { capture true; fail "PostgreSQL does not start: $(why_not_started)"; save_failed_start; return 1; }
+  if [ "$server" = exited ]; then
+    capture true
+    # The rules then start it again.
+    ! { [ "$role" = standby ] && retreat_from_declared "$(why_not_started)"; } || { rm -f "$starting"; stop_server; return; }
+    fail "PostgreSQL does not start: $(why_not_started)"
+    save_failed_start
+    return 1
+  fi
+  confirm_declared
   rm -f "$starting"
 }
 
@@ -177,11 +186,15 @@ promote_server() {
   while [ "$now" -lt "$deadline" ]; do
     sleep 0.005
     observe_server
-    [ "$server" != writable ] || return 0
+    [ "$server" != writable ] || break
     read_clock
   done
-  [ "$server" != readonly ] || end_read_only_sessions
-  inspect_standby
+  if [ "$server" != writable ]; then
+    [ "$server" != readonly ] || end_read_only_sessions
+    inspect_standby
+  fi
+  # The rules then start it as the primary.
+  [ "$server" != writable ] || ! should_lower_limits || stop_server
 }
 
 # Their queries can hold up replay for as long as max_standby_streaming_delay allows.

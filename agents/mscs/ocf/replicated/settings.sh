@@ -46,10 +46,13 @@ write_settings() {
   if [ -n "$session" ] && [ -n "$peer" ]; then
     name_connection
     upstream="$connection application_name=bulkhead_$session options=--wal_sender_timeout=5s"
+  elif is_following; then
+    name_source
+    upstream=$source_connection
   fi
   recall written written
   [ "$written" != "$awaited_name|$slot_limit|$included|$upstream|$kept_mb" ] || return 0
-  text=$(settings_text "$included" "$upstream" "$slot_limit")
+  text=$(settings_text "$included" "$upstream" "$slot_limit" "$state/declared.conf")
   printf '%s\n' "$text" >"$state/postgresql.new" && chmod 644 "$state/postgresql.new" &&
     mv "$state/postgresql.new" "$state/postgresql.conf" || fail "Cannot write to $state" || return
   remember written "$awaited_name|$slot_limit|$included|$upstream|$kept_mb"
@@ -59,8 +62,13 @@ write_settings() {
 forget_written_settings() { forget written; }
 
 settings_text() {
-  local included="$1" upstream="$2" slot_limit="$3" sync list others
+  local included="$1" upstream="$2" slot_limit="$3" declared='' own_slot="primary_slot_name = '$slot'" sync list others
   recall sync sync
+  [ ! -e "$4" ] || declared="
+include $(quoted "$4")"
+  # A slot that outlived the connection could fill the source's disk.
+  ! is_following || own_slot="primary_slot_name = ''
+wal_receiver_create_temp_slot = on"
   echo "# Written by Bulkhead. Make your changes in $settings_file, which can override the settings before the include."
   for list in hba ident; do
     [ ! -f "${settings_file%/*}/pg_$list.conf" ] || printf '%s\n' "${list}_file = $(quoted "${settings_file%/*}/pg_$list.conf")"
@@ -72,11 +80,11 @@ settings_text() {
 wal_keep_size = ${kept_mb}MB
 max_slot_wal_keep_size = ${slot_limit:-1024}MB
 wal_retrieve_retry_interval = 500ms
-include $(quoted "$included")
+include $(quoted "$included")$declared
 listen_addresses = '*'
 unix_socket_directories = '$OCF_RESKEY_socket_directory'
 synchronous_standby_names = '$awaited_name'
-primary_slot_name = '$slot'
+$own_slot
 primary_conninfo = $(quoted "$upstream")
 hot_standby = on
 wal_log_hints = on

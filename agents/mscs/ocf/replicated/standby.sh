@@ -13,6 +13,8 @@ check_standby() {
   set_replication disconnected
   [ "$peer_standing" != unknown ] || return "$success"
   take_request
+  ! is_following || { check_follower; return; }
+  end_following
   [ "$peer_role" = primary ] || stop_job
   # The job changes the standing, and may stop the server at any moment.
   ! is_job_running || is_rejoining=yes
@@ -27,6 +29,7 @@ check_standby() {
     inspect_standby
     ! { is_our_server || [ -n "$disk_fault" ]; } || check_durability "$received"
     check_settings
+    restart_if_asked
   fi
   poll_witness ''
   carry_out_rules standby
@@ -46,6 +49,12 @@ check_standby() {
   ! is_replica_settled || rest_if_settled "SELECT replayed >= received AND is_streaming AND NOT is_paused AND apply_delay = '0' AND NOT has_target
     FROM ($standby_query) AS status (replayed, received, is_streaming, replay_wait, is_paused, apply_delay, has_target)"
   return "$success"
+}
+
+# A server that could not start again keeps running.
+restart_if_asked() {
+  [ -e "$state/restart" ] || return 0
+  if [ -z "$start_error" ] && is_our_server; then launch=outdated; else forget_restart; fi
 }
 
 is_replica_settled() {

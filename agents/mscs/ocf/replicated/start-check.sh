@@ -13,20 +13,26 @@ check_settings() {
   ! have_files_changed || forget since-settings
   if [ -n "$start_error" ]; then is_due settings 300; else is_due settings 3000; fi || return 0
   [ "$standing" = none ] || remove_overrides
-  printf '%s\n' "$settings_file" "${settings_file%/*}/pg_hba.conf" "${settings_file%/*}/conf.d" "$data/postgresql.auto.conf" >"$state/watched" ||
-    note_failed_write
+  printf '%s\n' "$settings_file" "${settings_file%/*}/pg_hba.conf" "${settings_file%/*}/conf.d" "$data/postgresql.auto.conf" \
+    "$declared_directory" >"$state/watched" || note_failed_write
   if capture setting port "$settings_file"; then
     forget fallback
+    take_declared
     ! is_our_server || write_settings
     save_good_settings true
     cause=$(find_start_error 2>/dev/null | head -n 1)
   else
-    cause=$(printf '%s\n' "$said" | sed -E 's/^.*(LOG|FATAL): +//; /^.*(HINT|DETAIL): /d' | sed -n '1h; 1!{$H}; ${g; s/\n/; /; p}')
+    cause=$(settings_error)
     [ -s "$state/last-good.conf" ] || save_good_settings "error IS NULL"
     if setting port "$state/last-good.conf" >/dev/null 2>&1; then remember_flag fallback; else forget fallback; fi
   fi
   start_error=${cause:+"PostgreSQL cannot start with the saved settings of $me: $cause. Correct them."}
   remember start-error "$start_error"
+}
+
+# Prints the first and the last message of a failed `setting`.
+settings_error() {
+  printf '%s\n' "$said" | sed -E 's/^.*(LOG|FATAL): +//; /^.*(HINT|DETAIL): /d' | sed -n '1h; 1!{$H}; ${g; s/\n/; /; p}'
 }
 
 have_files_changed() {
@@ -43,7 +49,7 @@ save_good_settings() {
   is_our_server && [ -z "$silence" ] && [ ! -e "$state/fallback" ] || return 0
   query 2 "SELECT format(E'%s = \\'%s\\'\\n#%s', name, regexp_replace(setting, E'[\\\\\\\\\\']', E'\\\\&\\\\&', 'g'), sourcefile)
     FROM pg_file_settings WHERE name IS NOT NULL AND $1
-      AND sourcefile <> current_setting('config_file') AND sourcefile NOT LIKE '%/postgresql.auto.conf' ORDER BY seqno" || return 0
+      AND sourcefile <> current_setting('config_file') AND sourcefile !~ '/(postgresql.auto|bulkhead-[^/]*/declared).conf\$' ORDER BY seqno" || return 0
   (umask 077; printf '%s\n' "$said" >"$state/last-good.new") && chown "$OCF_RESKEY_user" "$state/last-good.new" ||
     note_failed_write || return
   sed -n 's/^#//p' "$state/last-good.new" | uniq >>"$state/watched" || note_failed_write

@@ -44,6 +44,8 @@ export interface ReplicatedNode {
 export interface ReplicatedNodes {
   first: ReplicatedNode;
   second: ReplicatedNode;
+  /** The third machine, on which a test can run a server of its own. */
+  outside: Pick<ReplicatedNode, "admin">;
   /** The directory of the nodes' files. Its name, followed by `-1` to `-3`, names the namespaces. */
   home: string;
   /** Ends or restores the contact between the nodes. Both still reach the third machine. */
@@ -104,6 +106,7 @@ function nodeIn(home: string, number: number): ReplicatedNode {
     OCF_RESKEY_program_directory: programs,
     OCF_RESKEY_socket_directory: directory,
     PGHOST: directory,
+    BULKHEAD_DECLARED_DIRECTORY: `${home}/node/declared`,
     PCMK_logfile: `${home}/attributes/log`,
   };
   const mounts = `mount --bind ${home}/corosync /etc/corosync; mount --bind ${directory} /var/log; mount --bind ${directory} /var/lib/corosync`;
@@ -156,7 +159,7 @@ export async function replicatedNodes(): Promise<ReplicatedNodes> {
   await shellProgram(home, "bin/corosync-quorumtool", "echo 'Nodes:  1'; echo 'Quorate:  Yes'");
   for (const name of ["crm_mon", "logger"]) await shellProgram(home, `bin/${name}`, "");
   const { code, output } =
-    await sh(`cd ${home}; chmod 755 .; mkdir attributes corosync node; echo ${space} >corosync/authkey
+    await sh(`cd ${home}; chmod 755 .; mkdir attributes corosync node; install -d -o postgres 3; echo ${space} >corosync/authkey
     for n in 1 2 3; do ip netns add ${space}-$n; done
     printf '%s\\n' "link add eth0 type bridge" "addr add 10.0.0.3/24 dev eth0" "link set eth0 up" | ip -n ${space}-3 -batch -
     echo 'host: 10.0.0.3' >corosync/corosync.conf
@@ -170,6 +173,7 @@ export async function replicatedNodes(): Promise<ReplicatedNodes> {
   return {
     first: nodeIn(home, 1),
     second: nodeIn(home, 2),
+    outside: nodeIn(home, 3),
     home,
     async split(isSplit) {
       const ports = `for n in 1 2; do bridge -n ${space}-3 link set dev port$n isolated ${isSplit ? "on" : "off"}; done`;
@@ -177,7 +181,7 @@ export async function replicatedNodes(): Promise<ReplicatedNodes> {
       if (result.code !== 0) throw new Error(result.output);
     },
     async end() {
-      for (const number of [1, 2]) await nodeIn(home, number).admin("pg_ctl -D data -m immediate stop");
+      for (const number of [1, 2, 3]) await nodeIn(home, number).admin("pg_ctl -D data -m immediate stop");
       await sh(
         `for n in 1 2 3; do kill -KILL $(ip netns pids ${space}-$n) || true; ip netns del ${space}-$n; done; rm -rf ${home}`,
       );

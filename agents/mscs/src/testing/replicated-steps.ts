@@ -2,11 +2,11 @@
 import { expect } from "vitest";
 import type { ReplicatedNode } from "./replicated-nodes.ts";
 
-export const sql = (node: ReplicatedNode, statements: string): Promise<string> =>
+export const sql = (node: Pick<ReplicatedNode, "admin">, statements: string): Promise<string> =>
   node.admin(`psql -XqAt <<'END'\n${statements}\nEND`);
 
 /** The script must print nothing, and succeed. */
-export async function run(node: ReplicatedNode, script: string): Promise<void> {
+export async function run(node: Pick<ReplicatedNode, "admin">, script: string): Promise<void> {
   expect(await node.admin(`${script}\necho ok`)).toBe("ok");
 }
 
