@@ -71,6 +71,7 @@ const foreign = {
   "mscs.mjs": /^(packages\/nft|packages\/core\/src\/wlbs|agents\/wlbs)\//,
   "wlbs-policy.mjs": /^(packages\/(nft|pacemaker|core\/src\/mscs)|agents\/(mscs|node))\//,
   "mscs-policy.mjs": /^(packages\/(nft|pacemaker|core\/src\/wlbs)|agents\/(wlbs|node))\//,
+  "mscs-databases.mjs": /^(packages\/nft|packages\/core\/src\/wlbs|agents\/(wlbs|node))\//,
   "mscs-foreign.mjs": /^(packages\/nft|packages\/core\/src\/wlbs|agents\/(wlbs|node))\//,
   // Only a service module parses its policy.
   "agent.mjs": /^(packages\/(nft|pacemaker|core\/src\/(wlbs|mscs|plan))|agents\/(wlbs|mscs))\//,

@@ -184,8 +184,8 @@ program
   .action(async ({ force = false }: { force?: boolean }) => {
     const identity = loadIdentity(paths.identity);
     const config = loadConfig(paths.config);
-    const { loadModule } = loaders(import.meta.url);
-    const removed = await uninstall({ paths, isForced: force, loadModule });
+    const { loadModule, loadDatabases } = loaders(import.meta.url);
+    const removed = await uninstall({ paths, isForced: force, loadModule, loadDatabases });
     if (!removed.ok) return fail(removed.problem);
     writeLine(["Removed:", ...removed.value.map((path) => `  ${path}`)].join("\n"));
     if (identity.ok && config.ok)

@@ -4,6 +4,7 @@
  */
 
 export * from "./actions.ts";
+export { reported as reportedAttribute, request as leaveRequest } from "./attributes.ts";
 export * from "./cib/adopt-cib.ts";
 export * from "./cib/changed-parameters.ts";
 export * from "./cib/edit.ts";

@@ -3,6 +3,7 @@
 export * from "./after-exit.ts";
 export * from "./boot.ts";
 export * from "./clock.ts";
+export type * from "./database-module.ts";
 export * from "./disk-usage.ts";
 export * from "./health.ts";
 export * from "./hook-launcher.ts";

@@ -91,6 +91,7 @@ const allowed: Record<string, readonly string[]> = {
   ],
   "agents/mscs": [
     "core/fleet",
+    "core/format",
     "core/probes",
     "core/mscs",
     "core/secrets",

@@ -37,7 +37,7 @@ export interface BackupContext {
 
 export type Host = Required<BackupContext>;
 
-const defaultPaths: BackupPaths = {
+export const defaultPaths: BackupPaths = {
   config: declaredDirectory,
   units: "/etc/systemd/system",
   work: "/var/lib/bulkhead-pgbackrest",

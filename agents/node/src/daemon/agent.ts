@@ -21,6 +21,7 @@ import {
 import {
   type Clock,
   createHealth,
+  type DatabaseModule,
   type Health,
   type LocalServer,
   type Logger,
@@ -44,11 +45,12 @@ import { applyAnnouncement } from "../link/controller-addresses.ts";
 import { identifyController } from "../link/identify-controller.ts";
 import { LinkSession } from "../link/link-session.ts";
 import { withUnsealed } from "../link/sealed-arguments.ts";
-import { readLogs } from "../logs/read-logs.ts";
+import { readNodeLogs } from "../logs/node-logs.ts";
 import { ipvsAddresses } from "../machine/network.ts";
 import { localAddresses, type SystemReader } from "../machine/system.ts";
 import type { Systemctl } from "../machine/systemctl.ts";
 import type { ClusterInspector } from "../modules/cluster-inspector.ts";
+import { type LoadDatabases, lazyDatabases } from "../modules/databases.ts";
 import { type ForeignCluster, watchForeignCluster } from "../modules/foreign-cluster.ts";
 import type { LoadModule, ModuleName, ReadPolicy } from "../modules/service-modules.ts";
 import { runOutsideChecks } from "../outside-checks.ts";
@@ -76,6 +78,7 @@ const defaultPeriods: AgentPeriods = { resumeMs: 2_000, inventoryMs: 5_000 };
 /** These change nothing in the status. */
 const unreportedVerbs: readonly CommandVerb[] = [
   "outside.check",
+  "node.database",
   "node.usage",
   "node.pools",
   "mscs.holdDemotion",
@@ -101,6 +104,8 @@ export interface AgentOptions {
   log: Logger;
   loadModule: LoadModule;
   readPolicy: ReadPolicy;
+  /** Omitted in tests that need no database. */
+  loadDatabases?: LoadDatabases;
   /** Inspects a cluster that Bulkhead does not manage. Omit to disable inspection. */
   foreign?: ClusterInspector;
   /** Listen address for the service module's metrics; null disables them. */
@@ -128,6 +133,7 @@ export class Agent {
   /** Distinguishes this agent process from earlier and later ones. */
   readonly #instance = newNonce();
   readonly #health: Health;
+  readonly #databases: DatabaseModule | undefined;
   readonly #policies: PolicyManager;
   readonly #observations: Observations;
   readonly #reporter: Reporter;
@@ -151,6 +157,16 @@ export class Agent {
         if (warning !== null) this.#reportWarning(warning);
       },
     });
+    this.#databases =
+      options.loadDatabases &&
+      lazyDatabases(options.loadDatabases, {
+        node: identity.node,
+        clock,
+        log,
+        stateDir: paths.moduleState("databases"),
+        mayInstall: options.mayInstall ?? false,
+        root: paths.root,
+      });
     this.#policies = new PolicyManager({
       identity,
       stateFile: createPolicyStore(paths.policy),
@@ -158,6 +174,8 @@ export class Agent {
       loadModule: options.loadModule,
       readPolicy: options.readPolicy,
       moduleContext: (service) => this.#moduleContext(service),
+      databases: this.#databases,
+      clock,
       health: this.#health,
       log,
     });
@@ -263,7 +281,9 @@ export class Agent {
       if (verb === "node.inspect") return await inspectMachine(args.query ?? "");
       if (verb === "node.survey") return await surveyMachine(this.#options.paths.root, args.address);
       if (verb === "node.pools") return await handlePools(args.request ?? "");
-      if (verb === "node.logs") return await readLogs(args.query ?? "", this.#policies.readableUnits);
+      if (verb === "node.logs")
+        return await readNodeLogs(args.query ?? "", this.#policies.policy, this.#databases);
+      if (verb === "node.database") return await this.#policies.askDatabases(args);
       if (verb === "node.restartUnit")
         return await restartUnit(args.unit ?? "", this.#policies.frontPolicy, this.#options.systemctl);
       if (verb === "node.observe") {

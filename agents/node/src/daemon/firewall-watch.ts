@@ -39,11 +39,11 @@ export function watchFirewall(options: FirewallWatchOptions): TaskLoop {
     const ports = options.replicationPorts?.() ?? [];
     const role = `${tier} ${needsIgmp()} ${ports.join()}`;
     if (seen?.role === role && !seen.isClosed && atMs - seen.atMs < cleanIntervalMs) return;
-    const firewall = tier === "none" ? null : await read(runWithLongTimeout, runOutsideSandbox);
-    const text =
-      firewall && tier !== "none"
-        ? blockedPortsWarning(needsIgmp() ? firewall : withoutIgmp(firewall), tier, ports)
-        : null;
+    const firewall =
+      tier === "none" && ports.length === 0 ? null : await read(runWithLongTimeout, runOutsideSandbox);
+    const text = firewall
+      ? blockedPortsWarning(needsIgmp() ? firewall : withoutIgmp(firewall), tier, ports)
+      : null;
     if (text === null) health.clear(warningName);
     else health.raise(warningName, text);
     seen = { role, isClosed: text !== null, atMs };

@@ -11,6 +11,7 @@ import { loadIdentity } from "../base/identity.ts";
 import type { NodePaths } from "../base/paths.ts";
 import { textOf } from "../base/system-files.ts";
 import { runSystemctl } from "../machine/systemctl.ts";
+import { declaredDirectory, type LoadDatabases, lazyDatabases, noPolicy } from "../modules/databases.ts";
 import type { LoadModule, ModuleName } from "../modules/service-modules.ts";
 import { removeNeedrestartSettings } from "../patch/needrestart.ts";
 import { createPolicyStore, latchOf, loadNodeState } from "../policy/policy-store.ts";
@@ -23,6 +24,8 @@ export interface UninstallOptions {
   /** Leave the cluster first instead of refusing. */
   isForced: boolean;
   loadModule: LoadModule;
+  /** Omitted in tests that need no database. */
+  loadDatabases?: LoadDatabases;
 }
 
 /** Returns the removed paths, or the reason why nothing was removed. */
@@ -30,11 +33,17 @@ export async function uninstall({
   paths,
   isForced,
   loadModule,
+  loadDatabases,
 }: UninstallOptions): Promise<Parsed<string[]>> {
   const held = assignedService(paths);
   if (held !== null && !isForced)
     return unreadable(
       `This machine is still a member of ${held.cluster ?? "a cluster"} (${held.service}). Remove it from the fleet file, apply the change, and run this again. If there is no controller, run "bulkhead-agent uninstall --force" to leave the cluster first.`,
+    );
+  const [backedUp] = backedUpServices(paths);
+  if (backedUp !== undefined && !isForced)
+    return unreadable(
+      `This machine still takes the backups of ${backedUp}. Name another machine in the fleet file, apply the change, and run this again. If there is no controller, run "bulkhead-agent uninstall --force". The stored backups are kept.`,
     );
   await systemctl(paths, "stop", unit);
   try {
@@ -42,6 +51,13 @@ export async function uninstall({
   } catch (error) {
     await systemctl(paths, "start", unit);
     return unreadable(`This machine cannot leave its cluster: ${errorText(error)}. Nothing was removed.`);
+  }
+  try {
+    if (loadDatabases) await removeBackupUnits(paths, loadDatabases);
+  } catch (error) {
+    return unreadable(
+      `Cannot remove the units that take backups: ${errorText(error)}. Fix that, and run this again.`,
+    );
   }
   await systemctl(paths, "disable", unit);
   const frontUnits = await removeFrontUnits(paths, (...args) => systemctl(paths, ...args));
@@ -59,6 +75,30 @@ function assignedService(paths: NodePaths): { service: ModuleName; cluster: stri
   const services: ModuleName[] = ["wlbs", "mscs", "witness"];
   const service = services.find((name) => hasFiles(paths.moduleState(name)));
   return service === undefined ? null : { service, cluster: null };
+}
+
+function backedUpServices(paths: NodePaths): string[] {
+  const identity = loadIdentity(paths.identity);
+  if (!identity.ok) return [];
+  const policy = loadNodeState(createPolicyStore(paths.policy), identity.value.controllerKey).applied?.payload
+    .policy;
+  return (policy?.service === "none" ? (policy.repositories ?? []) : []).map(
+    ({ cluster, group }) => `${cluster}/${group}`,
+  );
+}
+
+/** The repositories themselves stay. */
+function removeBackupUnits(paths: NodePaths, load: LoadDatabases): Promise<void> {
+  const stateDir = paths.moduleState("databases");
+  const context = {
+    node: "",
+    clock: systemClock,
+    log: silentLogger,
+    stateDir,
+    mayInstall: false,
+    root: paths.root,
+  };
+  return lazyDatabases(load, context).apply(noPolicy);
 }
 
 function hasFiles(folder: string): boolean {
@@ -95,6 +135,7 @@ function installedPaths({ root }: NodePaths): string[] {
     ...(existsSync(at("etc/bulkhead/server.yaml"))
       ? ["agent.json", "agent.env", "authority.pem"].map((name) => at(`etc/bulkhead/${name}`))
       : [at("etc/bulkhead")]),
+    declaredDirectory(root),
     at("var/lib/bulkhead"),
     at("run/bulkhead"),
     at("run/bulkhead-coreutils"),

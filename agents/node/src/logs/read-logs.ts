@@ -15,7 +15,7 @@ import { type JournalFields, journalEntries } from "./journal-export.ts";
 import { routineFilter } from "./routine-lines.ts";
 
 const timeoutMs = 10_000;
-const pageBytesMax = frameBytesMax / 2;
+export const pageBytesMax = frameBytesMax / 2;
 /** Reading logs must not take CPU time from the node's service. */
 const readersMax = 4;
 const fieldNames = "MESSAGE,PRIORITY,SYSLOG_IDENTIFIER,_COMM,_STREAM_ID,_LINE_BREAK";
@@ -33,9 +33,13 @@ export async function readLogs(
   // During a deployment, the controller also asks for the units of a policy that has not arrived yet.
   const units = parsed.value.units.filter((unit) => allowed.includes(unit));
   if (units.length === 0) return { code: "refused", message: "This node's policy does not name that unit." };
+  return limitReaders(() => runJournalctl(program, { ...parsed.value, units }));
+}
+
+export async function limitReaders(read: () => Promise<CommandResult>): Promise<CommandResult> {
   if (readers >= readersMax) return { code: "failed", message: "Too many requests for logs are running." };
   readers += 1;
-  return await runJournalctl(program, { ...parsed.value, units }).finally(() => {
+  return await read().finally(() => {
     readers -= 1;
   });
 }
@@ -109,7 +113,7 @@ async function newestEntries(
   return page(false, false);
 }
 
-const sizeOf = (entry: JournalEntry): number => Buffer.byteLength(JSON.stringify(entry));
+export const sizeOf = (entry: JournalEntry): number => Buffer.byteLength(JSON.stringify(entry));
 
 function entryOf(fields: JournalFields): JournalEntry {
   const textOf = (name: string) => fields.get(name)?.text;

@@ -5,8 +5,9 @@
 import type { OfferedPolicy } from "@bulkhead/core/fleet";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import type { Parsed } from "@bulkhead/protocol";
-import type { CreateModule } from "@bulkhead/runtime";
+import type { CreateDatabases, CreateModule } from "@bulkhead/runtime";
 import { type ClusterInspector, createClusterInspector } from "./cluster-inspector.ts";
+import type { LoadDatabases } from "./databases.ts";
 
 export type ModuleName = "wlbs" | "mscs" | "witness";
 export type LoadModule = (service: ModuleName) => Promise<CreateModule>;
@@ -55,6 +56,7 @@ function policyReader(mainUrl: string): ReadPolicy {
 interface Loaders {
   loadModule: LoadModule;
   readPolicy: ReadPolicy;
+  loadDatabases: LoadDatabases;
   foreign: ClusterInspector;
 }
 
@@ -67,6 +69,13 @@ export function loaders(mainUrl: string): Loaders {
   return {
     foreign,
     readPolicy: policyReader(mainUrl),
+    async loadDatabases() {
+      const file = fileOf(mainUrl, {
+        source: "../../mscs/src/databases/index.ts",
+        bundled: "./mscs-databases.mjs",
+      });
+      return ((await import(file.href)) as { createDatabases: CreateDatabases }).createDatabases;
+    },
     async loadModule(service) {
       await foreign.end();
       return loadModule(service);

@@ -4,8 +4,8 @@
  */
 
 import type { Depth } from "@bulkhead/core/evidence";
-import { readableUnits } from "@bulkhead/core/fields";
 import {
+  backupPort,
   errorText,
   type OfferedPolicy,
   pairsWithTerms,
@@ -30,7 +30,10 @@ import {
   verifyOfferedBundle,
 } from "@bulkhead/protocol";
 import {
+  type AppliedPolicy,
+  type Clock,
   createSerialQueue,
+  type DatabaseModule,
   type Health,
   type Logger,
   type ModuleContext,
@@ -39,6 +42,7 @@ import {
 } from "@bulkhead/runtime";
 import type { Identity } from "../base/identity.ts";
 import type { SystemReader } from "../machine/system.ts";
+import { noPolicy } from "../modules/databases.ts";
 import type { LoadModule, ModuleName, ReadPolicy } from "../modules/service-modules.ts";
 import {
   latchOf,
@@ -65,9 +69,14 @@ export interface PolicyManagerOptions {
   loadModule: LoadModule;
   readPolicy: ReadPolicy;
   moduleContext(service: ModuleName): ModuleContext;
+  databases: DatabaseModule | undefined;
+  clock: Clock;
   health: Health;
   log: Logger;
 }
+
+/** An attempt can install packages, so it is not repeated with every call of `resume`. */
+const databasesRetryMs = 60_000;
 
 export class PolicyManager {
   readonly #options: PolicyManagerOptions;
@@ -77,6 +86,8 @@ export class PolicyManager {
   /** False until this process has applied the last good policy. */
   #isApplied = false;
   #isStopped = false;
+  /** Null unless the last good policy was applied without its databases and backups. */
+  #databasesDueMs: number | null = null;
   /** The node was released from its service, but this process still has that service module loaded. */
   #wasReleased = false;
   /** Named secrets from every bundle since startup, because Pacemaker may still hold an earlier value. */
@@ -121,9 +132,9 @@ export class PolicyManager {
     return wallOf(this.#state);
   }
 
-  get readableUnits(): string[] {
+  get policy(): NodePolicy | null {
     // It passed the tier's parser before it was applied.
-    return readableUnits((this.#state.applied?.payload.policy ?? null) as NodePolicy | null);
+    return (this.#state.applied?.payload.policy ?? null) as NodePolicy | null;
   }
 
   /** The applied policy of a front host; otherwise null. */
@@ -139,13 +150,16 @@ export class PolicyManager {
     return policy?.service === "mscs" ? (policy.mscs as MscsPolicy) : null;
   }
 
-  /** The TCP ports that replicated PostgreSQL needs on a pair's node or on its witness. */
+  /** The TCP ports that replicated PostgreSQL and its backups need on this machine. */
   get replicationPorts(): number[] {
-    const policy = this.#state.applied?.payload.policy;
-    if (policy?.service === "witness") return pairsWithTerms(policy.witness).length > 0 ? [termPort] : [];
+    const { policy } = this;
+    const backups = policy?.repositories?.length ? [backupPort] : [];
+    if (policy?.service === "witness")
+      return pairsWithTerms(policy.witness).length > 0 ? [termPort, ...backups] : backups;
     return (this.pairPolicy?.groups ?? [])
       .flatMap(({ resources }) => resources)
-      .flatMap((resource) => (resource.type === "replicatedPostgresql" ? [resource.port] : []));
+      .flatMap((resource) => (resource.type === "replicatedPostgresql" ? [resource.port] : []))
+      .concat(backups);
   }
 
   get mustRestart(): boolean {
@@ -169,13 +183,29 @@ export class PolicyManager {
     return redact(await this.#module.command(verb, args), this.#redactions);
   }
 
+  /** Handles `node.database`. A plan is checked on machines that have no policy yet, too. */
+  async askDatabases(args: Record<string, string>): Promise<CommandResult> {
+    const { databases } = this.#options;
+    if (databases === undefined) return { code: "failed", message: "This agent cannot manage databases." };
+    const { applied } = this.#state;
+    return redact(
+      await databases.answer(applied ? await this.#open(applied) : noPolicy, args),
+      this.#redactions,
+    );
+  }
+
   /** Applies the last good policy unless that has already happened. Call repeatedly until it succeeds. */
   resume(): Promise<void> {
     return this.#queue.run(async () => {
       const { applied } = this.#state;
-      if (applied === null || this.#isApplied || this.#isStopped) return;
+      if (applied === null || this.#isStopped) return;
+      const isDue =
+        this.#databasesDueMs !== null && this.#options.clock.monotonicMs() >= this.#databasesDueMs;
+      if (this.#isApplied && !isDue) return;
       try {
-        await this.#apply(applied);
+        const opened = await this.#open(applied);
+        await this.#resumeDatabases(opened);
+        if (!this.#isApplied) await this.#applyService(applied, opened);
         this.#isApplied = true;
         this.#options.health.clear("apply");
       } catch (error) {
@@ -284,9 +314,15 @@ export class PolicyManager {
   }
 
   async #apply(bundle: OfferedBundle): Promise<void> {
+    const opened = await this.#open(bundle);
+    await this.#applyDatabases(opened);
+    await this.#applyService(bundle, opened);
+  }
+
+  /** Parses the bundle's policy and opens its secrets. */
+  async #open(bundle: OfferedBundle): Promise<AppliedPolicy> {
     const { policy } = bundle.payload;
-    if (policy.service === "none") return this.#release();
-    const read = await this.#options.readPolicy(policy);
+    const read = policy.service === "none" ? parsed(policy) : await this.#options.readPolicy(policy);
     if (!read.ok) throw new Error(read.problem);
     const secrets = this.#secretsOf(bundle);
     if (!secrets.ok) throw new Error(secrets.problem);
@@ -295,9 +331,35 @@ export class PolicyManager {
     if (missing !== undefined)
       throw new Error(`The bundle is missing secret ${missing}. Apply the fleet file again.`);
     this.#redactions = new Map([...this.#redactions, ...namedRedactions(named)]);
+    return { policy: read.value, secrets: secrets.value };
+  }
+
+  /** It comes before the service, because a server that Pacemaker starts must find its declared files. */
+  async #applyDatabases(opened: AppliedPolicy): Promise<void> {
+    try {
+      await this.#options.databases?.apply(opened);
+    } catch (error) {
+      throw new Error(redact(errorText(error), this.#redactions));
+    }
+    this.#databasesDueMs = null;
+    this.#options.health.clear("databases");
+  }
+
+  /** A failure must not keep a node from rejoining its pair after a reboot. */
+  async #resumeDatabases(opened: AppliedPolicy): Promise<void> {
+    const { clock, health } = this.#options;
+    if (this.#databasesDueMs !== null && clock.monotonicMs() < this.#databasesDueMs) return;
+    await this.#applyDatabases(opened).catch((error: unknown) => {
+      this.#databasesDueMs = clock.monotonicMs() + databasesRetryMs;
+      health.raise("databases", `Cannot apply the database's settings or backups: ${errorText(error)}`);
+    });
+  }
+
+  async #applyService(bundle: OfferedBundle, { policy, secrets }: AppliedPolicy): Promise<void> {
+    if (policy.service === "none") return this.#release();
     this.#module ??= await this.#create(policy.service);
     try {
-      await this.#module.apply(read.value, secrets.value, {
+      await this.#module.apply(policy, secrets, {
         isNew: bundle.digest !== this.#state.applied?.digest,
       });
     } catch (error) {

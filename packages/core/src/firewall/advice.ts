@@ -5,11 +5,13 @@ import { formatRequiredPorts, type RequiredPorts, requiredPorts, type Tier, tier
 /** `tcpPorts` are those that the machine's policy needs in addition to the tier's. */
 export function blockedPorts(
   firewall: Firewall,
-  tier: Tier,
+  tier: Tier | "none",
   tcpPorts: readonly number[] = [],
 ): RequiredPorts[] {
   const added = tcpPorts.map((port): RequiredPorts => ({ protocol: "tcp", first: port, last: port }));
-  return [...requiredPorts[tier], ...added].filter((opening) => !firewall.isOpen(opening));
+  return [...(tier === "none" ? [] : requiredPorts[tier]), ...added].filter(
+    (opening) => !firewall.isOpen(opening),
+  );
 }
 
 /** The lines to print, with commands indented. Pass several tiers if the machine's role is not known yet. Empty if nothing is blocked. */
@@ -29,16 +31,16 @@ export function adviceLines(
   return [`This machine's firewall, ${firewall.name}, blocks ports that Bulkhead needs.${which}`, ...parts];
 }
 
-/** A one-line warning with the commands for a machine in this tier, or null if nothing is blocked. */
+/** A one-line warning with the commands for a machine in this tier, or null if nothing is blocked. A backup machine may have no tier. */
 export function blockedPortsWarning(
   firewall: Firewall,
-  tier: Tier,
+  tier: Tier | "none",
   tcpPorts: readonly number[] = [],
 ): string | null {
   const closed = blockedPorts(firewall, tier, tcpPorts);
   if (closed.length === 0) return null;
   const commands = commandsFor(firewall, closed).join(" && ");
-  return `This machine's firewall, ${firewall.name}, blocks ${listText(closed)}, which a ${tierNames[tier]} needs. Run as root: ${commands}`;
+  return `This machine's firewall, ${firewall.name}, blocks ${listText(closed)}, which a ${tier === "none" ? "backup machine" : tierNames[tier]} needs. Run as root: ${commands}`;
 }
 
 function listText(closed: readonly RequiredPorts[]): string {

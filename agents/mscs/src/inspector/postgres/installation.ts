@@ -48,8 +48,11 @@ export async function examineInstallation(subject: Subject): Promise<Installatio
   const files = await readSettings(reader, [
     { directive: "include", path: layout.config },
     ...needs.includes,
+    ...(layout.declared ? [{ directive: "include_if_exists", path: layout.declared }] : []),
     { directive: "include_if_exists", path: `${layout.data}/postgresql.auto.conf` },
   ]);
+  // It differs during every deployment, and says nothing that the settings themselves don't.
+  files.values.delete("bulkhead.declared");
   const written = [...files.values].map(([name, { value }]) => [name, value] as const);
   const shared = written.filter(([name]) => files.values.get(name)?.isShared);
   const values: Values = { ...defaults, ...Object.fromEntries(written), ...needs.settings, ...fixed };

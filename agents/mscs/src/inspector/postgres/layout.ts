@@ -1,6 +1,13 @@
 /** Finds the files and programs of this node's PostgreSQL servers. */
+import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
-import { type MscsPolicy, type PostgresResource, postgresResources, resourceId } from "@bulkhead/core/mscs";
+import {
+  declaredDirectory,
+  type MscsPolicy,
+  type PostgresResource,
+  postgresResources,
+  resourceId,
+} from "@bulkhead/core/mscs";
 import { withPostgresPrograms } from "./programs.ts";
 import type { Layout } from "./queries.ts";
 
@@ -20,7 +27,9 @@ export async function layoutOf(resource: PostgresResource, id: string): Promise<
       ? [resource.dataDir, resource.configFile, resource.binDir ?? "/usr/bin"]
       : (await readFile(`/run/resource-agents/bulkhead-${id}.d/layout`, "utf8").catch(() => "")).split("\n");
   if (!data || !programs) return null;
+  const declared = `${declaredDirectory}/${id}/settings.conf`;
   return {
+    ...(major && existsSync(declared) && { declared }),
     data,
     config: config || `${data}/postgresql.conf`,
     programs,

@@ -7,6 +7,8 @@ export interface Layout {
   data: string;
   /** The admin's postgresql.conf. */
   config: string;
+  /** The file with the fleet file's settings, if there is one. */
+  declared?: string;
   programs: string;
   port: number;
   socketDirectory: string;

@@ -1,0 +1,108 @@
+/** Applies the declarations of a node's databases, and dispatches the requests of `node.database`. */
+import { errorText } from "@bulkhead/core/fleet";
+import type { DatabaseRequest, MscsPolicy } from "@bulkhead/core/mscs";
+import { resolveSecrets } from "@bulkhead/core/secrets";
+import { parseDatabaseRequest } from "@bulkhead/protocol";
+import { type AppliedPolicy, createSerialQueue, type DatabaseModule } from "@bulkhead/runtime";
+import type { BackupRequest } from "../backups/index.ts";
+import { checkPlanned } from "./check.ts";
+import { createUser } from "./create.ts";
+import { removeUnusedPasswords, writeDeclaredFiles } from "./declared-files.ts";
+import { Requests } from "./requests.ts";
+import { readServerLog } from "./server-log.ts";
+import { readSourceFacts } from "./source-facts.ts";
+import { StatusReader } from "./status.ts";
+import { findTarget, type Machine, pairOf, requireTarget, type Target, targetsOf } from "./target.ts";
+
+type CheckRequest = Extract<DatabaseRequest, { ask: "check" }>;
+
+interface Backups {
+  apply(applied: AppliedPolicy): Promise<void>;
+  answer(applied: AppliedPolicy, request: BackupRequest): Promise<unknown>;
+}
+
+const resolvedPair = ({ policy, secrets }: AppliedPolicy): MscsPolicy | null =>
+  resolveSecrets(pairOf(policy), secrets.named ?? {});
+
+export function createDatabaseModule(machine: Machine, backups: Backups): DatabaseModule {
+  const requests = new Requests(machine);
+  const readers = new Map<string, StatusReader>();
+  /** Each check starts a server, so only one runs at a time. */
+  const checks = createSerialQueue();
+
+  function readerOf(target: Target | undefined): StatusReader {
+    const reader = (target && readers.get(target.id)) ?? new StatusReader();
+    if (target) readers.set(target.id, reader);
+    return reader;
+  }
+
+  async function check(
+    current: AppliedPolicy,
+    request: CheckRequest,
+    sent: string | undefined,
+  ): Promise<unknown> {
+    const planned = findTarget(request.policy, request);
+    if (planned === undefined)
+      throw new Error(`The plan has no database ${request.group}/${request.resource}.`);
+    const applied = findTarget(pairOf(current.policy), request);
+    const password = sent ?? null;
+    const reader = readerOf(applied);
+    return {
+      findings: await checks.run(() => checkPlanned(machine, { planned, applied, password, reader })),
+    };
+  }
+
+  async function dispatch(
+    applied: AppliedPolicy,
+    request: DatabaseRequest,
+    password?: string,
+  ): Promise<unknown> {
+    const targetOf = (names: { group: string; resource: string }): Target =>
+      requireTarget(machine.node, resolvedPair(applied), names);
+    switch (request.ask) {
+      case "status": {
+        const target = targetOf(request);
+        return readerOf(target).read(machine, target);
+      }
+      case "check":
+        return check(applied, request, password);
+      case "restartReplica":
+        return requests.restartReplica(targetOf(request)).then(() => ({}));
+      case "cutOver":
+        return requests.cutOver(targetOf(request)).then(() => ({}));
+      case "source":
+        return readSourceFacts(machine, targetOf(request));
+      case "create":
+        if (!password) throw new Error("The request has no password.");
+        return createUser(machine, targetOf(request), { ...request, password });
+      default:
+        return backups.answer(applied, request);
+    }
+  }
+
+  return {
+    async apply(applied) {
+      const targets = targetsOf(resolvedPair(applied));
+      // `archive_command` must find pgBackRest and its settings.
+      await backups.apply(applied);
+      await removeUnusedPasswords(machine, targets);
+      for (const target of targets)
+        if (await writeDeclaredFiles(machine, target)) await requests.announceFiles(target);
+    },
+
+    async answer(applied, args) {
+      const request = parseDatabaseRequest(args["request"] ?? "");
+      if (!request.ok) return { code: "bad-params", message: request.problem };
+      try {
+        return { code: "ok", message: "", data: await dispatch(applied, request.value, args["password"]) };
+      } catch (error) {
+        return { code: "failed", message: errorText(error) };
+      }
+    },
+
+    async readLog(policy, names, query) {
+      const pair = pairOf(policy);
+      return pair === null ? [] : readServerLog(machine, { ...names, policy: pair }, query);
+    },
+  };
+}
