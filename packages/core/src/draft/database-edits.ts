@@ -1,7 +1,7 @@
 /** Edits of a replicated database in a fleet file: its backups, and the source that it follows. */
 
 import { findName } from "../fleet/index.ts";
-import { secretReference } from "../secrets/index.ts";
+import { secretReference } from "../fleet/secret-reference.ts";
 import { entriesAt, mapAt, type Path, type PlainMap, setAt, textAt } from "./plain-data.ts";
 
 export interface GroupName {

@@ -4,6 +4,7 @@
  */
 
 import { getOwn } from "../fleet/records.ts";
+import { secretReference } from "../fleet/secret-reference.ts";
 import { forEachString, mapStrings, type StringLocation } from "./strings.ts";
 
 const nameSource = "[A-Za-z][\\w.-]{0,62}";
@@ -22,8 +23,7 @@ export function secretId({ name, cluster, version }: SecretVersion): string {
   return `${cluster === null ? "" : `${cluster}/`}${name}@${version}`;
 }
 
-/** `target` is a name or an ID. */
-export const secretReference = (target: string): string => `\${secret:${target}}`;
+export { secretReference };
 
 export const isSecretId = (target: string): boolean => target.includes("@");
 

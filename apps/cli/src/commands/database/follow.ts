@@ -1,6 +1,5 @@
 /** `bulkhead database follow`: declares an outside primary as the database's source, and copies it. */
 
-import type { JobView } from "@bulkhead/api";
 import { databasePath, databaseSecretName, withSource } from "@bulkhead/core/draft/database-edits";
 import { plainAt } from "@bulkhead/core/draft/plain-data";
 import { shellWord } from "@bulkhead/core/fleet";
@@ -11,8 +10,9 @@ import { print } from "../../output.ts";
 import { readSecret } from "../../secret-input.ts";
 import type { Session } from "../../session.ts";
 import { writeLine } from "../../terminal.ts";
+import { copySource, replaceWithSource } from "./copy-source.ts";
 import { type Database, findDatabase, idOf, targetOf } from "./find.ts";
-import { askUnless, confirmLoss, watchJob } from "./job.ts";
+import { askUnless, confirmLoss } from "./job.ts";
 
 export interface FollowOptions {
   host?: string[];
@@ -58,12 +58,8 @@ export async function follow(session: Session, service: string, options: FollowO
     confirm: () => (needsCopy ? confirmLoss(yes, replacementText(database)) : askUnless(yes)),
   });
   if (deployment === null) return;
-  const job = deployment.state === "done" && needsCopy ? await copySource(session, database) : null;
+  const job = deployment.state === "done" && needsCopy ? await replaceWithSource(session, database) : null;
   return session.json() ? print(true, { deployment, job }, String) : showNextSteps(database);
-}
-
-async function copySource(session: Session, database: Database): Promise<JobView> {
-  return await watchJob(session, await session.api().databases.follow.mutate(targetOf(database)));
 }
 
 function showNextSteps(database: Database): void {

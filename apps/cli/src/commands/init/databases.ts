@@ -3,8 +3,8 @@
 import type { CreatedDatabase, DatabaseTarget, JobView } from "@bulkhead/api";
 import { databasePath, withBackups, witnessOf } from "@bulkhead/core/draft/database-edits";
 import { entriesAt, type PlainMap } from "@bulkhead/core/draft/plain-data";
+import { databaseNameHint, databaseNamePattern } from "@bulkhead/core/fields";
 import { shellLine, shellWord } from "@bulkhead/core/fleet";
-import { databaseNameHint, databaseNamePattern } from "@bulkhead/core/mscs";
 import { readFleetData, withFleetData } from "@bulkhead/spec/document";
 import type { Api } from "../../connect.ts";
 import { Failure, toFailure } from "../../failure.ts";

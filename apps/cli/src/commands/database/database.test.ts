@@ -1,0 +1,327 @@
+/** The commands for databases, against a stand-in for the controller. */
+import { Readable } from "node:stream";
+import type { Survey } from "@bulkhead/core/proposal";
+import { parseFleet } from "@bulkhead/spec";
+import { valueAt } from "@bulkhead/spec/document";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
+import type { Api } from "../../connect.ts";
+import { toFailure } from "../../failure.ts";
+import { loadNames, resolveArguments } from "../../fleet-names.ts";
+import { buildProgram } from "../../program.ts";
+import { Session } from "../../session.ts";
+import { namedObjects } from "../../testing/named-fleet.ts";
+import type { Database } from "./find.ts";
+import { databaseText } from "./format.ts";
+
+const fleetFile = `version: 1
+mscs:
+  data:
+    nodes: [db-1, db-2]
+    witness: witness-1 # the third vote
+    groups:
+      sql:
+        resources:
+          ip: { type: ipAddress, address: 10.0.1.100/24 }
+          db: { type: replicatedPostgresql, dependsOn: [ip] }
+`;
+const group = ["mscs", "data", "groups", "sql"];
+const target = { cluster: "data", group: "sql" };
+const uri = "postgresql://app:pw@10.0.1.100:5432/app";
+const status = {
+  version: "17.2",
+  isPrimary: true,
+  startedAt: 0,
+  dataDir: "/data",
+  disk: { bytes: 1e10, freeBytes: 75e8 },
+  databases: [{ name: "app", owner: "app", bytes: 8e6 }],
+  connections: 4,
+  connectionLimit: 97,
+  transactions: 0,
+  oldestTransaction: { seconds: 180, user: "app", database: "app" },
+  lagBytes: null,
+  isCurrent: true,
+  pendingRestart: ["max_connections"],
+  overrides: [],
+};
+const plain: Database = {
+  ...target,
+  resource: "db",
+  port: 5432,
+  addresses: ["10.0.1.100"],
+  servers: [
+    { node: "db-2", role: "primary", status, readAt: 0, error: null },
+    { node: "db-1", role: null, status: null, readAt: null, error: "db-1 is offline." },
+  ],
+  connections: [{ database: "app", user: "app", uri: "postgresql://app@10.0.1.100:5432/app" }],
+  transactionsPerSecond: 12,
+  logName: "postgresql:sql.db",
+  following: null,
+  backup: null,
+};
+const managed = {
+  machine: "witness-1",
+  place: "/backups",
+  lastTest: null,
+  lastFailure: null,
+  runningJob: null,
+};
+const proven = { ...managed, lastTest: { passedAt: 2_000, durationMs: 9_000, job: "test" } };
+const job = (id: string) => ({
+  id,
+  title: id,
+  state: id === "bad" ? "failed" : "done",
+  message: null,
+  steps: [],
+});
+
+const roles = { "db-1": "postgresql", "db-2": "postgresql", "witness-1": "witness" };
+const machines = Object.keys(roles).map((name, at) => ({
+  name,
+  online: true,
+  role: null,
+  cluster: null,
+  addresses: [{ interface: "eth0", address: `10.0.1.${at + 1}`, prefixLength: 24 }],
+}));
+const surveys = Object.entries(roles).map(([node, role]) => ({
+  node,
+  survey: {
+    role,
+    preparedFor: role === "witness" ? ["witness"] : ["mscs"],
+    servers: [],
+    hasHomePage: false,
+    postgresql: role === "witness" ? [] : ["17"],
+    addressHolder: null,
+  } as Survey,
+}));
+
+let calls: [string, unknown][];
+let answers: Record<string, (input: never) => unknown>;
+const sent = (path: string) => calls.filter(([name]) => name === path).map(([, value]) => value as never);
+const planned = (): string => (sent("plans.create")[0]! as { yaml: string }).yaml;
+
+/** The database has each view in turn, and then keeps the last. */
+function views(...all: Partial<Database>[]): void {
+  answers["databases.get"] = () => ({ ...plain, ...(all.length > 1 ? all.shift() : all[0]) });
+}
+
+beforeEach(() => {
+  calls = [];
+  answers = {
+    "fleet.names": () => namedObjects,
+    "intent.current": () => ({ yaml: fleetFile, planHash: "base" }),
+    "secrets.list": () => [],
+    "plans.create": () => ({ problems: [], report: { plan: { changes: [] }, refusals: [] } }),
+    "deployments.start": () => ({ id: "deployment", state: "done", startedAt: 1_000, why: null, nodes: [] }),
+    "jobs.get": ({ id }) => job(id),
+    "databases.create": () => ({ uri, loginError: null }),
+    "databases.planRestore": () => ({ backupAt: 0, bytes: 1, consequences: ["Later commits are lost."] }),
+    "fleet.snapshot": () => {
+      const instances = sent("mscs.command").length > 0 ? [] : [{ role: "primary" }];
+      const resources = [{ name: "db", type: "replicatedPostgresql", owner: "db-2", instances }];
+      const nodes = [{ name: "db-1" }, { name: "db-2" }];
+      return { mscs: [{ name: "data", nodes, view: { groups: [{ name: "sql", resources }] } }] };
+    },
+    "mscs.command": ({ order }) => ({ order, state: "done", steps: [], endedAt: null }),
+    "nodes.list": () => machines,
+    "nodes.survey": () => surveys,
+    "nodes.logs": () => ({ lines: [] }),
+  };
+  for (const verb of ["backUp", "restore", "follow", "cutOver", "restart"])
+    answers[`databases.${verb}`] = () => job(verb);
+  views({});
+});
+afterEach(() => {
+  vi.restoreAllMocks();
+  process.exitCode = undefined;
+});
+
+const apiAt = (path: string[]): unknown =>
+  new Proxy(() => {}, {
+    get: (_, key: string) => apiAt([...path, key]),
+    async apply(_, __, [value]) {
+      const name = path.slice(0, -1).join(".");
+      calls.push([name, value]);
+      return answers[name]?.(value as never);
+    },
+  });
+
+async function bulkhead(line: string, stdin = ""): Promise<{ code: unknown; out: string; err: string }> {
+  vi.spyOn(process, "stdin", "get").mockReturnValue(Readable.from([Buffer.from(stdin)]) as never);
+  const written = { stdout: "", stderr: "" };
+  for (const stream of ["stdout", "stderr"] as const)
+    vi.spyOn(process[stream], "write").mockImplementation((text) =>
+      Boolean((written[stream] += String(text))),
+    );
+  const session = new Session();
+  session.api = () => apiAt([]) as Api;
+  const program = buildProgram(session);
+  program.hook("preAction", (_, action) => resolveArguments(action, () => loadNames(session)));
+  process.exitCode = 0;
+  await program.parseAsync(line.split(" "), { from: "user" }).catch((error: unknown) => {
+    const { message, exitCode } = toFailure(error, null);
+    written.stderr += message;
+    process.exitCode = exitCode;
+  });
+  return { code: process.exitCode, out: written.stdout, err: written.stderr };
+}
+
+it("create prints only the connection string to stdout, and fails if the login does", async () => {
+  expect(await bulkhead("database create SQL app")).toMatchObject({ code: 0, out: `${uri}\n` });
+  expect(sent("databases.create")).toEqual([{ ...target, name: "app", isForReplication: false }]);
+  answers["databases.create"] = () => ({ uri, loginError: "no pg_hba.conf entry" });
+  expect(await bulkhead("database create sql app")).toMatchObject({ code: 1, out: `${uri}\n` });
+});
+
+describe("backup", () => {
+  it("sets up the witness, shows the key once, and follows the first backup and its test", async () => {
+    const running = (runningJob: string) => ({ backup: { ...managed, runningJob } });
+    views({}, { backup: managed }, running("first"), { backup: managed }, running("test"), {
+      backup: proven,
+    });
+    const { code, out, err } = await bulkhead("database backup sql --json");
+    const [{ value, ...secret }] = sent("secrets.set") as unknown as [{ value: string }];
+    expect([code, secret]).toEqual([0, { name: "backup-key-sql", cluster: "data" }]);
+    expect((out + err).split(value)).toHaveLength(2);
+    expect(JSON.parse(out).jobs).toMatchObject([{ id: "first" }, { id: "test" }]);
+    expect(valueAt(planned(), [...group, "backup"])).toMatchObject({ machine: "witness-1", maxAgeHours: 30 });
+    expect(planned()).toContain("# the third vote");
+    expect(parseFleet(planned())).toHaveProperty("ok", true);
+  });
+
+  it("is not satisfied by an older test, and stops at a failed job", async () => {
+    const lastTest = { ...proven.lastTest, passedAt: 500 };
+    views({}, { backup: { ...managed, lastTest, lastFailure: { at: 2_000, message: "", job: "bad" } } });
+    expect(await bulkhead("database backup sql")).toMatchObject({
+      code: 1,
+      out: expect.stringContaining("bad: failed"),
+    });
+  });
+
+  it("never replaces the key of an earlier attempt, and reads the S3 key from stdin", async () => {
+    views({}, { backup: proven });
+    answers["secrets.list"] = () => [{ name: "backup-key-sql", cluster: "data" }];
+    await bulkhead(
+      "database backup sql --s3-endpoint https://s3.test/ --s3-bucket b --s3-access-key id",
+      "s3cret\n",
+    );
+    expect(sent("secrets.set")).toEqual([{ name: "backup-s3-sql", cluster: "data", value: "s3cret" }]);
+    expect(valueAt(planned(), [...group, "backup", "s3", "endpoint"])).toBe("s3.test");
+    expect(parseFleet(planned())).toHaveProperty("ok", true);
+  });
+
+  it("removes the key, unseen, if the plan is refused", async () => {
+    answers["plans.create"] = () => ({ problems: [], report: { plan: null, refusals: [] } });
+    expect(await bulkhead("database backup sql")).toMatchObject({ code: 1, err: "" });
+    expect(sent("secrets.remove")).toEqual([{ name: "backup-key-sql", cluster: "data" }]);
+  });
+
+  it("takes a backup once it is set up, and then refuses the options of the setup", async () => {
+    views({ backup: managed });
+    expect((await bulkhead("database backup sql --directory /other")).code).toBe(2);
+    await bulkhead("database backup sql");
+    await bulkhead("database test-restore sql");
+    expect(sent("databases.backUp")).toEqual([false, true].map((testOnly) => ({ ...target, testOnly })));
+  });
+});
+
+it.each([
+  [
+    "database restore sql --to latest",
+    "restore",
+    { at: null, confirm: "data/sql" },
+    "Later commits are lost",
+  ],
+  [
+    "database restore sql --to 2026-12-15T14:30:05Z",
+    "restore",
+    { at: Date.UTC(2026, 11, 15, 14, 30, 5) },
+    "lost",
+  ],
+  ["database cutover sql --source-lost", "cutOver", { isSourceLost: true }, "both take writes"],
+  ["database follow sql --host old --user copy", "follow", {}, "replaces all data"],
+])("%s says what is lost, and needs --yes in a script", async (line, verb, request, loss) => {
+  expect(await bulkhead(line, "pw")).toMatchObject({ code: 1, err: expect.stringContaining(loss) });
+  expect([...sent(`databases.${verb}`), ...sent("deployments.start")]).toEqual([]);
+  expect((await bulkhead(`${line} --yes`, "pw")).code).toBe(0);
+  expect(sent(`databases.${verb}`)).toMatchObject([{ ...target, ...request }]);
+});
+
+it("follow takes a database with its own data offline, and back online if the copy is refused", async () => {
+  answers["databases.follow"] = () => {
+    throw Object.assign(new Error("db-1 is offline."), { data: { httpStatus: 409 } });
+  };
+  expect((await bulkhead("database follow sql --host old --user copy --yes", "pw")).code).toBe(1);
+  expect(sent("mscs.command")).toMatchObject([{ order: { verb: "offline" } }, { order: { verb: "online" } }]);
+});
+
+it("follow changes a follower's source without copying it again", async () => {
+  views({ following: { source: "old", state: "streaming", lagBytes: 0 } });
+  expect((await bulkhead("database follow sql --host a,b --host c --port 5433 --user copy", "pw")).code).toBe(
+    0,
+  );
+  const source = valueAt(planned(), [...group, "resources", "db", "follow"]);
+  expect(source).toMatchObject({ hosts: ["a", "b", "c"], port: 5433, user: "copy" });
+  expect(parseFleet(planned())).toHaveProperty("ok", true);
+  expect(sent("databases.follow")).toEqual([]);
+});
+
+it.each([
+  ["database follow sql --host old", "both --host and --user"],
+  ["database follow sql --yes", "has no source yet"],
+  ["database follow sql --host old --user copy", "nothing was entered"],
+  ["database backup sql --s3-bucket b", "--s3-endpoint"],
+  ["restart sql postgresql.service", "omit the unit"],
+  ["init --database a;b", "--database"],
+])("%s is a usage error", async (line, hint) => {
+  expect(await bulkhead(line)).toMatchObject({ code: 2, err: expect.stringContaining(hint) });
+  expect(sent("secrets.set")).toEqual([]);
+});
+
+it("restart and logs take a database's name", async () => {
+  for (const line of ["restart sql", "logs sql", "logs db-1"]) expect((await bulkhead(line)).code).toBe(0);
+  expect(sent("databases.restart")).toEqual([target]);
+  expect(sent("nodes.logs")).toMatchObject([
+    { name: "db-2", unit: "postgresql:sql.db" },
+    { name: "db-1", unit: null },
+  ]);
+});
+
+describe("init", () => {
+  const piped = "2\ndb-1 db-2\nwitness-1\n10.0.1.100\nn\nyes\n";
+  beforeEach(() => {
+    answers["intent.current"] = () => ({ yaml: "version: 1\n", planHash: null });
+    views({ backup: proven });
+  });
+
+  it("asks a script nothing new", async () => {
+    expect(await bulkhead("init", piped)).toMatchObject({ code: 0 });
+    expect(valueAt(planned(), [...group, "backup"])).toBeUndefined();
+    expect(sent("databases.create")).toEqual([]);
+  });
+
+  it("sets up backups in the same deployment, and ends with the connection string", async () => {
+    const { code, out } = await bulkhead("init --database app --backup", piped);
+    expect([code, out]).toEqual([0, expect.stringContaining(`\ntest: done\n${uri}\n`)]);
+    expect(valueAt(planned(), [...group, "backup", "machine"])).toBe("witness-1");
+  });
+});
+
+it("shows a database", () => {
+  expect(databaseText({ ...plain, backup: proven }, 3_600_000)).toMatchInlineSnapshot(`
+    "PostgreSQL 17.2, port 5432
+    Connect: postgresql://app@10.0.1.100:5432/app
+    Transactions per second: 12
+    Oldest transaction: 3 min (app in app)
+    Backups: by witness-1, in /backups
+    Restore test: passed 60 min ago, and took 9 s
+    Waiting for a restart on db-2: max_connections
+    No status from db-1: db-1 is offline.
+
+    SERVER  ROLE     CONNECTIONS  DATA DISK          RUNNING FOR
+    db-2    primary  4 of 97      25.0 % of 10.0 GB  60 min
+    db-1    unknown  –            –                  –
+
+    DATABASE  OWNER  SIZE
+    app       app    8.0 MB"
+  `);
+});
