@@ -124,6 +124,19 @@ it(`eight commands make a protected site on ${variant}`, async () => {
   for (const node of pair) expect(await sh(node, "systemctl show -P OOMPolicy pacemaker")).toBe("continue\n");
 });
 
+if (!standIn)
+  it("a backup and a contact point make the doctor green", async () => {
+    const uri = (await runOn(controller, `${command(/ database create /)} 2>/dev/null`)).trim();
+    expect(await sh("client", `psql -At '${uri}'`, "SELECT current_database()")).toBe("shop\n");
+    await runOn(controller, command(/ database backup /));
+    await runOn(controller, command(/ alerts add /).replace(/https:\S+/, "http://127.0.0.1:9/"));
+    expect(await runOn(controller, command(/^bulkhead show /))).toContain("Restore test: passed");
+    expect(await runOn(controller, command(/^bulkhead logs /))).toContain("database system is ready");
+    expect(await runOn(controller, "ls /var/backups/bulkhead")).toMatch(/\.backup$/m);
+    console.log(await runOn(controller, command(/^bulkhead doctor/)));
+    await expectHealthy();
+  });
+
 // The stand-ins would only repeat these.
 if (!standIn)
   describe("bad input", () => {

@@ -47,7 +47,7 @@ const executed = new Set<string>();
 const controllerInstallation = /^(npm run package|apt-get install .*\.\/|bulkhead server )/;
 
 /** `first-site.long.test.ts` covers these. */
-const guidedSetup = / --role |^bulkhead init/;
+const guidedSetup = / --role |^bulkhead (init|database |show |logs |alerts add )/;
 
 /** Commands for the replicated database. `production.long.test.ts` covers them. */
 export const databaseCommands = /postgres|^psql | mscs show /;
