@@ -1,6 +1,6 @@
 /** The database package: stores, embedded Postgres and migrations. The only package that knows Prisma. */
 
-export { lastBackupSetting, recordBackup } from "./backup-record.ts";
+export { lastBackupSetting, lastNightlyBackupSetting, recordBackup } from "./backup-record.ts";
 export { type Claim, type ClaimOptions, claimDatabase, type Holder } from "./claim.ts";
 export { NoConnection } from "./connection/connect.ts";
 export { readSettings as readDatabaseUrl } from "./connection/settings.ts";

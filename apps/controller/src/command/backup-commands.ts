@@ -1,6 +1,8 @@
 /** The commands `bulkhead server backup FILE` and `bulkhead server restore FILE`. */
 
 import { closeSync, ftruncateSync, openSync } from "node:fs";
+import { dirname } from "node:path";
+import { nightlyBackupDirectory } from "@bulkhead/core/doctor";
 import { createLogger, systemClock } from "@bulkhead/runtime";
 import { readLimited } from "@bulkhead/runtime/user-input";
 import { StartupError } from "../base/startup-error.ts";
@@ -35,7 +37,8 @@ export async function backupTo({ file, settings, ...order }: BackupArguments): P
   const descriptor = openFile(file, "wx");
   switchToOwnerOf(settings.data);
   try {
-    const nodes = await backUp(optionsOf(settings), { descriptor, passphrase });
+    const isNightly = dirname(file) === nightlyBackupDirectory && file.endsWith(".backup.partial");
+    const nodes = await backUp({ ...optionsOf(settings), isNightly }, { descriptor, passphrase });
     process.stdout.write(
       `Saved the database and keys of ${nodes === 1 ? "one node" : `${nodes} nodes`} to ${file}. Keep the passphrase: the backup cannot be opened without it.\n`,
     );

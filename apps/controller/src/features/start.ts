@@ -11,6 +11,8 @@ import { startBackups } from "./backups/feature.ts";
 import { startCommands } from "./commands/feature.ts";
 import { startControllers } from "./controllers/feature.ts";
 import type { ControllerRegistry } from "./controllers/registry.ts";
+import { startDatabaseJobs } from "./database-jobs/feature.ts";
+import { startDatabases } from "./databases/feature.ts";
 import { startDeployments } from "./deployments/feature.ts";
 import { startDoctor } from "./doctor/feature.ts";
 import { startDrills } from "./drills/feature.ts";
@@ -87,6 +89,10 @@ export async function startFeatures(
     await startCommands(base, { people, nodes, jobs, services, serviceHistory, pools, keyRotation, history }),
     "commands",
   );
+  all.add(
+    startDatabases(base, { secrets, nodes, services, jobs, deployments, status, commands }),
+    "databases",
+  );
   all.add(startKeepalivedSwitch(base, { nodes, jobs }), "keepalived-switch");
   const patching = all.add(
     await startPatching(base, {
@@ -102,6 +108,10 @@ export async function startFeatures(
     "patching",
   );
   all.add(startDrills(base, { people, services, history, maintenance, patching }), "drills");
+  all.add(
+    await startDatabaseJobs(base, { nodes, jobs, backups, maintenance, status, commands }),
+    "database-jobs",
+  );
   const audit = all.add(await startAudit(base, { people, status }), "audit");
   const incidents = all.add(
     await startIncidents(base, { services, serviceHistory, history, deployments, agentUpdates, status }),

@@ -1,7 +1,7 @@
 /** Turns the state of a group's backup into a problem or a risk. */
 import { type Fix, fixTo, fixWith } from "../fixes/fix.ts";
-import { backupPort, defineMessages } from "../fleet/index.ts";
-import type { BackupState, MscsGroup } from "../mscs/index.ts";
+import { backupPort, defineMessages, render } from "../fleet/index.ts";
+import type { BackupFailure, BackupState, MscsGroup } from "../mscs/index.ts";
 import { createProblem, type Problem, type ProblemCode } from "../problems/index.ts";
 import { createRisk } from "./create.ts";
 import type { Risk } from "./risk.ts";
@@ -59,6 +59,10 @@ const say = defineMessages({
     evidence: [failure ?? "No restore test has finished yet."],
     ...fixTo("test it", { kind: "database", verb: "testRestore", cluster, group }),
   }),
+  "restore-test-failed": (cluster: string, group: string, failure: string) => ({
+    message: `The last backup of ${cluster}/${group} could not be restored in a test. ${failure}`,
+    ...fixWith`Fix the cause, then ${{ kind: "database", verb: "backUp", cluster, group }}, which also tests the new backup.`,
+  }),
   "not-checked": (pair: string, group: string, failure: string) => ({
     message: `The backup of ${pair}/${group} was not checked.`,
     evidence: [failure],
@@ -78,6 +82,19 @@ export function backupRisks(
     return [createRisk("no-backup", scope, say("no-backup", pair, service, canBeManaged))];
   if (failure === null) return [];
   return [createRisk("not-checked", { ...scope, key: "backup" }, say("not-checked", pair, service, failure))];
+}
+
+export function restoreTestProblem(cluster: string, group: string, { at, message }: BackupFailure): Problem {
+  return createProblem(
+    "restore-test-failed",
+    { kind: "mscs", name: cluster },
+    {
+      key: `restore-test-failed ${cluster}/${group}`,
+      subject: { kind: "group", name: group },
+      since: at,
+      ...render(say("restore-test-failed", cluster, group, message)),
+    },
+  );
 }
 
 /** `failure` is null if the backup has never been tested. */

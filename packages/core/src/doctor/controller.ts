@@ -12,11 +12,16 @@ export interface ControllerReadiness {
   /** `untested`: no test notification was sent since its settings last changed. */
   contacts: readonly { name: string; state: "works" | "fails" | "untested" }[];
   lastBackupAt: number | null;
+  /** The last backup that the package has written to the controller's own disk. It doesn't count as `lastBackupAt`. */
+  lastNightlyBackupAt?: number | null;
   /** What TLS verifies about the database server. `local`: the connection never leaves the machine. */
   database: { sslmode: string; verifies: "local" | "host" | "authority" | "nothing" };
   /** The other controllers. `obstacle` says why one could not take over. */
   standbys: readonly { url: string; obstacle: string | null }[];
 }
+
+/** Where the package's timer writes its backups. */
+export const nightlyBackupDirectory = "/var/backups/bulkhead";
 
 const backupAgeMaxMs = 7 * 86_400_000;
 
@@ -57,6 +62,12 @@ const say = defineMessages({
     evidence: [`It was made at ${new Date(at).toISOString()}.`],
     fix: backupFix,
   }),
+  "backup-on-controller": (at: number) => ({
+    message:
+      "The controller's backups are on its own machine. If that disk is lost, every node must be enrolled again.",
+    evidence: [`The last nightly backup was made at ${new Date(at).toISOString()}.`],
+    fix: `Copy ${nightlyBackupDirectory} to another machine regularly, and keep the passphrase there too. Then accept this risk.`,
+  }),
   "database-unverified": ({ sslmode, verifies }: ControllerReadiness["database"]) => ({
     message: "Another machine could pose as the controller's database.",
     evidence: [
@@ -95,10 +106,16 @@ function contactRisk({ place, contacts }: ControllerReadiness): Risk | null {
       );
 }
 
-function backupRisk({ place, lastBackupAt }: ControllerReadiness, now: number): Risk | null {
-  if (lastBackupAt === null) return createRisk("no-recent-backup", { place }, say("no-backup"));
-  if (now - lastBackupAt <= backupAgeMaxMs) return null;
-  return createRisk("no-recent-backup", { place, severity: "warning" }, say("backup-old", lastBackupAt, now));
+function backupRisk(
+  { place, lastBackupAt, lastNightlyBackupAt }: ControllerReadiness,
+  now: number,
+): Risk | null {
+  if (lastBackupAt !== null && now - lastBackupAt <= backupAgeMaxMs) return null;
+  const at = Math.max(lastBackupAt ?? 0, lastNightlyBackupAt ?? 0);
+  if (at === 0) return createRisk("no-recent-backup", { place }, say("no-backup"));
+  if (now - at <= backupAgeMaxMs)
+    return createRisk("backup-on-controller", { place }, say("backup-on-controller", at));
+  return createRisk("no-recent-backup", { place, severity: "warning" }, say("backup-old", at, now));
 }
 
 function databaseRisk({ place, database }: ControllerReadiness): Risk | null {

@@ -10,6 +10,8 @@ const databasePasswordFile = /^pg(-app)?\.password$/;
 
 export interface BackupOptions extends DatabaseOptions {
   publicUrl: string | null;
+  /** The package's timer makes it, on this machine. */
+  isNightly?: boolean;
   nowMs(): number;
 }
 
@@ -32,7 +34,7 @@ export async function backUp(options: BackupOptions, to: EncryptedFile): Promise
       to,
     );
     // A backup of a read-only or full database is still valid.
-    await recordBackup(database.url, Date.parse(at)).catch((error: unknown) =>
+    await recordBackup(database.url, Date.parse(at), options.isNightly).catch((error: unknown) =>
       options.log.warn(
         { problem: String(error) },
         "cannot record the backup, so bulkhead doctor will not count it",

@@ -11,6 +11,7 @@ import type { PeopleFeature } from "../people/feature.ts";
 import type { PoolsFeature } from "../pools/feature.ts";
 import type { ServiceHistoryFeature } from "../service-history/feature.ts";
 import type { ServicesFeature } from "../services/feature.ts";
+import type { CommandGuard } from "./mscs/pairs.ts";
 import { mscsService } from "./mscs/service.ts";
 import { runValidation } from "./mscs/validate.ts";
 import { registerValidation } from "./mscs/validation-route.ts";
@@ -19,6 +20,7 @@ import { unitsService } from "./wlbs/restart-unit.ts";
 import { wlbsService } from "./wlbs/service.ts";
 
 export interface CommandsFeature extends Feature, Pick<Services, "wlbs" | "mscs"> {
+  addGuard(guard: CommandGuard): void;
   /** Validates a deployed pair, and stores nothing. */
   testPair(policy: MscsPolicy): Promise<ValidationTest[]>;
 }
@@ -50,8 +52,10 @@ export async function startCommands(
   await closeOpenRequests(base.db, base.clock);
   const stop = new AbortController();
   const { operations: acts, failovers: book, reviews } = history;
+  const guards: CommandGuard[] = [];
   const pairOptions = {
     ...base,
+    guards,
     hub,
     confirmations,
     safety,
@@ -72,6 +76,7 @@ export async function startCommands(
   };
   return {
     ...services,
+    addGuard: (guard) => void guards.push(guard),
     testPair: (policy) => runValidation(pairOptions, { policy, plan: base.fleetCache.applied?.plan }),
     services: () => services,
     stop: async () => stop.abort(),

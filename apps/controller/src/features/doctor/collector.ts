@@ -67,6 +67,7 @@ export class RiskCollector {
       ...targets.flatMap(({ place, members }) => [
         ...warningsOf(place, members, warnings.value),
         ...liveRisks(fleet, members, tests),
+        ...sources.backups.proofRisks(place.name),
       ]),
       ...own,
     ];

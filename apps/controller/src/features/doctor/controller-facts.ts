@@ -2,7 +2,7 @@
 import type { ContactView, ControllerView } from "@bulkhead/api";
 import type { ControllerReadiness } from "@bulkhead/core/doctor";
 import { formatList } from "@bulkhead/core/fleet";
-import { lastBackupSetting, serverVerification } from "@bulkhead/db";
+import { lastBackupSetting, lastNightlyBackupSetting, serverVerification } from "@bulkhead/db";
 import { controllerPlace } from "./disk-watch.ts";
 import type { Sources } from "./sources.ts";
 
@@ -14,6 +14,7 @@ export async function controllerFacts(sources: Sources): Promise<ControllerReadi
       notifications.notifier.contacts.map((contact) => contactState(sources, contact)),
     ),
     lastBackupAt: Number(await db.settings.get(lastBackupSetting)) || null,
+    lastNightlyBackupAt: Number(await db.settings.get(lastNightlyBackupSetting)) || null,
     database: serverVerification(databaseUrl),
     standbys: controllers
       .list()

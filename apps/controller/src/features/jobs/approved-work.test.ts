@@ -15,7 +15,10 @@ import { members, simulatedYaml } from "./testing/simulated-fleet.ts";
 
 const firstSeed = Number(process.env["SEED"] ?? 1);
 const seeds = Array.from({ length: 12 }, (_, index) => firstSeed + index);
-const jobKinds = Object.keys(jobPermissions) as JobView["kind"][];
+// The simulated fleet has no database. The tests of the feature database-jobs interrupt those jobs.
+const jobKinds = (Object.keys(jobPermissions) as JobView["kind"][]).filter(
+  (kind) => kind !== "database" && kind !== "backup",
+);
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 180_000 });
 let server: TestServer;
 let database: TestDatabase;

@@ -53,6 +53,7 @@ export function startStatus(base: Base, uses: Uses): StatusFeature {
     withoutLiterals: (part) => uses.secrets.namedSecrets.withoutLiterals(null, part),
     windows: () => maintenance.windows(),
     agentNewsOf: (row) => agentUpdates.updates.view(row),
+    isExpected: (problem) => uses.backups.isExpected(problem),
     otherProblems: () => [...base.health.problems, ...uses.problems()],
   });
   const violationLog = new ViolationLog({

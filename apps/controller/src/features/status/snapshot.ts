@@ -55,6 +55,8 @@ export interface SnapshotOptions {
   withoutLiterals?<T>(part: T): T;
   windows(): readonly MaintenanceWindow[];
   agentNewsOf(row: NodeRow): AgentUpdateStatus | null;
+  /** A pair's problem that the controller's own work causes, and is about to resolve. */
+  isExpected?(problem: Problem): boolean;
   /** Problems of the controller itself and of its other features. */
   otherProblems(): readonly Problem[];
 }
@@ -209,7 +211,10 @@ export class SnapshotBuilder {
       now,
     });
     const groups = this.#options.withoutLiterals?.(pair.groups) ?? pair.groups;
-    return { pair: { ...pair, groups, acts: pair.acts.map(shownOperation) }, problems };
+    return {
+      pair: { ...pair, groups, acts: pair.acts.map(shownOperation) },
+      problems: problems.filter((one) => !this.#options.isExpected?.(one)),
+    };
   }
 
   #cluster(policy: WlbsPolicy, nodes: readonly NodeRow[] | undefined, now: number): WlbsView {

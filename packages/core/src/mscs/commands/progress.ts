@@ -9,7 +9,7 @@ import {
   type TakeoverObstacle,
 } from "../checks/takeover.ts";
 import { holdNotes } from "../live/holds.ts";
-import { nodesRunning, placeOf } from "../live/instances.ts";
+import { followersOf, nodesRunning, placeOf } from "../live/instances.ts";
 import { isEstablished } from "../live/trials.ts";
 import type { ClusterView, GroupView, ResourceView } from "../live/view.ts";
 import type { MscsGroup } from "../types.ts";
@@ -68,6 +68,7 @@ const say = defineMessages({
     `${node} cannot take over ${service}: ${cause}${outlook === "stuck" ? `. ${fix}` : ""}`,
   online: (name: string, seen: Target, place: string) =>
     `${label(name, seen)} is online on ${place}${isGroup(seen) ? trialNotes(seen) : ""}`,
+  following: (name: string) => `${name} follows its source, and takes no writes until the cutover`,
   offline: (name: string, seen: Target) => `${label(name, seen)} is offline${stopNotes(seen)}`,
   "failure-seen": (resource: string) => `Pacemaker noticed the failure of ${resource}`,
   "failure-not-seen": (resource: string) => `Pacemaker has not yet noticed the failure of ${resource}`,
@@ -186,6 +187,7 @@ export function onlineProgress(view: ClusterView, command: PairCommand): Command
   const seen = targetOf(view, command);
   const isOnline = seen !== undefined && (isGroup(seen) ? isServing(seen) : seen.state === "online");
   const group = groupViewOf(view, namesOf(command).group);
+  if (group && !group.isOrderedOffline && followersOf(group).length > 0) return done(say("following", name));
   if (!isOnline || group === undefined) return pendingProgress(seen, { name, wanted: "online" });
   const part = { ...group, resources: resourcesOf(seen) };
   const place = seen.owner ?? placeOf(part);

@@ -130,6 +130,7 @@ function refusalOf(options: MscsServiceOptions, policy: MscsPolicy, input: Input
   const refusal = view ? refusePairCommand({ policy, view, order }) : null;
   return (
     refusal ??
+    options.guards.map((guard) => guard(policy, order)).find((found) => found !== null) ??
     (changesMembership(order) ? options.safety.refusal(order.object.name, "membership") : null) ??
     refuseIfStillOnline(policy, order, (node) => options.hub.isOnline(node)) ??
     unconfirmed(policy, view, {

@@ -2,7 +2,7 @@
 
 import type { Missing } from "@bulkhead/api";
 import { createRefusal, type Refusal, withPeriod } from "@bulkhead/core/fleet";
-import type { MscsPolicy } from "@bulkhead/core/mscs";
+import type { MscsPolicy, PairCommand } from "@bulkhead/core/mscs";
 import { pairTimeLimits, tokenMsMin } from "@bulkhead/core/mscs";
 import { withoutEmptyGroups } from "@bulkhead/core/plan";
 import type { Db } from "@bulkhead/db";
@@ -25,6 +25,9 @@ import type { ServiceVerifier } from "../../services/feature.ts";
 import type { Observers } from "../../services/observers.ts";
 import type { OutcomeLog } from "../outcomes.ts";
 
+/** A later feature's objection to a command, such as that of a running job. */
+export type CommandGuard = (policy: MscsPolicy, command: PairCommand) => Refusal | null;
+
 export interface MscsServiceOptions extends OutcomeLog, Pick<Base, "feed" | "log"> {
   db: Pick<Db, "audit" | "change" | "mscs" | "plans">;
   fleetCache: FleetCache;
@@ -33,6 +36,7 @@ export interface MscsServiceOptions extends OutcomeLog, Pick<Base, "feed" | "log
   confirmations: Pick<Confirmations, "confirm">;
   acts: Pick<OperationLog, "ended">;
   safety: SafetyCheck;
+  guards: readonly CommandGuard[];
   runner: Pick<JobRunner, "withLock">;
   reviews: OperationReviews;
   verifier: ServiceVerifier;

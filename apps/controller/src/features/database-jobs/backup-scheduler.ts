@@ -1,0 +1,87 @@
+/** Starts the first backup of new data and the regular restore tests, and keeps the backup machine's timers set. */
+import { dueBackupWork, scheduleOf } from "@bulkhead/core/mscs";
+import { repositoryIdOf } from "../backups/records.ts";
+import { controllerActor } from "../deployments/apply.ts";
+import { scheduleBackups } from "./backup-job.ts";
+import { type Database, databasesOf, observe, type Sources } from "./database.ts";
+import { type JobStarter, runningBackupJob } from "./job-starter.ts";
+import { checkAgents } from "./refusals.ts";
+import { backupJob } from "./stored-job.ts";
+
+/** A replaced backup machine has no timers, and nothing else would tell it the data directory. */
+const scheduleEveryMs = 600_000;
+
+export class BackupScheduler {
+  readonly #sources: Sources;
+  readonly #starter: JobStarter;
+  /** The services for which a request is under way. */
+  readonly #busy = new Set<string>();
+  readonly #scheduleDueMs = new Map<string, number>();
+  #known: { plan: unknown; databases: Database[] } = { plan: undefined, databases: [] };
+
+  constructor(sources: Sources, starter: JobStarter) {
+    this.#sources = sources;
+    this.#starter = starter;
+  }
+
+  /** Call it once a second. */
+  check(): void {
+    const { fleetCache, backups, failures } = this.#sources;
+    const report = (error: unknown): void => failures.report("schedule the database backups", error);
+    const plan = fleetCache.applied?.plan;
+    if (plan !== this.#known.plan) {
+      const databases = databasesOf(this.#sources).filter(({ group }) => group.backup?.machine);
+      this.#known = { plan, databases };
+      backups.records.keepOnly(databases.map(({ id }) => id)).catch(report);
+    }
+    for (const database of this.#known.databases) {
+      if (this.#busy.has(database.id)) continue;
+      this.#busy.add(database.id);
+      this.#check(database)
+        .catch(report)
+        .finally(() => this.#busy.delete(database.id));
+    }
+  }
+
+  async #check(database: Database): Promise<void> {
+    const sources = this.#sources;
+    const { backups, clock, runner } = sources;
+    const { id, pair, group, nodes } = database;
+    const record = backups.records.get(id, repositoryIdOf(pair.cluster, group));
+    const holder = runner.lockHolder({ clusters: [pair.cluster], nodes });
+    const isChanging = holder?.kind === "deployment" || holder?.kind === "database";
+    const work = dueBackupWork(record, scheduleOf(group.backup ?? {}).testEveryDays, clock.nowMs());
+    const primary = observe(sources, database)?.primary;
+    // A repository of another database is waiting for a restore, and is left alone.
+    const isReady =
+      primary &&
+      backups.stateOf(id) !== "foreign" &&
+      !checkAgents(sources, [primary, group.backup?.machine ?? ""]);
+    const isRunning = runningBackupJob(sources, database) !== undefined;
+    if (record.isBackupDue && record.lastFailure === null && (isRunning || isChanging || (work && isReady)))
+      backups.expectFirstBackup(id);
+    if (isRunning || isChanging || !isReady) return;
+    if (work) return await this.#start(database, work);
+    if (record.isBackupDue || clock.monotonicMs() < (this.#scheduleDueMs.get(id) ?? 0)) return;
+    this.#scheduleDueMs.set(id, clock.monotonicMs() + scheduleEveryMs);
+    // A failure shows as an old backup, and the next attempt follows anyway.
+    await scheduleBackups(sources, database);
+  }
+
+  async #start(database: Database, work: { hasBackup: boolean; hasTest: boolean }): Promise<void> {
+    const sources = this.#sources;
+    if (
+      sources.backups.stateOf(database.id) === null &&
+      (await sources.backups.refresh(database.id)) === "foreign"
+    )
+      return;
+    if (sources.runner.isStopped) return;
+    const actor = controllerActor("backup schedule");
+    await this.#starter.start({ actor, database, verb: work.hasBackup ? "back-up" : "test-restore" }, () => {
+      const running =
+        runningBackupJob(sources, database) ??
+        sources.runner.running("database").find(({ row }) => row.subject === database.id);
+      return running ? { id: running.row.id } : backupJob(database, work);
+    });
+  }
+}

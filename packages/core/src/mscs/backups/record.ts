@@ -1,0 +1,80 @@
+/** What the controller remembers about the backups that it has started, and when the next backup or restore test is due. */
+
+export interface BackupFailure {
+  at: number;
+  message: string;
+  job: string;
+}
+
+export interface BackupRecord {
+  /** Identifies the repository. Another one starts a new record. */
+  repository: string;
+  /** When a restore or a cutover last replaced the data. Jobs that began earlier prove nothing about it. */
+  replacedAt: number;
+  /** The current data has no backup in this repository yet. */
+  isBackupDue: boolean;
+  lastTest: { passedAt: number; durationMs: number; job: string } | null;
+  /** The verdict of the last restore test, until one passes. */
+  testFailure: BackupFailure | null;
+  /** Any failure of the last job, including a machine that could not be reached. */
+  lastFailure: BackupFailure | null;
+  /** The number of jobs in a row that have failed. */
+  failures: number;
+  /** Nothing starts automatically before this time. */
+  retryAt: number;
+}
+
+export interface BackupOutcome {
+  job: string;
+  startedAt: number;
+  at: number;
+  hasBackedUp: boolean;
+  /** How long a restore test that passed has taken. */
+  testMs: number | null;
+  failure: { message: string; isTestVerdict: boolean } | null;
+  isCanceled: boolean;
+}
+
+const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
+
+export function newBackupRecord(repository: string, replacedAt = 0): BackupRecord {
+  const results = { lastTest: null, testFailure: null, lastFailure: null };
+  return { repository, replacedAt, isBackupDue: true, ...results, failures: 0, retryAt: 0 };
+}
+
+/** Recording the same job twice changes nothing. */
+export function withBackupOutcome(record: BackupRecord, outcome: BackupOutcome): BackupRecord {
+  const { job, startedAt, at, hasBackedUp, testMs, failure, isCanceled } = outcome;
+  if (startedAt < record.replacedAt || record.lastFailure?.job === job) return record;
+  const next = { ...record, isBackupDue: record.isBackupDue && !hasBackedUp };
+  if (failure === null && isCanceled) return { ...next, retryAt: at + hourMs };
+  if (failure === null) {
+    const test = testMs !== null && {
+      lastTest: { passedAt: at, durationMs: testMs, job },
+      testFailure: null,
+    };
+    return { ...next, ...test, lastFailure: null, failures: 0, retryAt: 0 };
+  }
+  const lastFailure = { at, message: failure.message, job };
+  // A test that has failed is expensive to repeat, and rarely passes without an admin.
+  const pauseMs = Math.min((failure.isTestVerdict ? hourMs : minuteMs) * 4 ** record.failures, dayMs);
+  return {
+    ...next,
+    ...(failure.isTestVerdict && { testFailure: lastFailure }),
+    lastFailure,
+    failures: record.failures + 1,
+    retryAt: at + pauseMs,
+  };
+}
+
+/** The daily backups are not among these, because the backup machine's own timers take them. */
+export function dueBackupWork(
+  { isBackupDue, lastTest, testFailure, retryAt }: BackupRecord,
+  testEveryDays: number,
+  now: number,
+): { hasBackup: boolean; hasTest: boolean } | null {
+  const isProven =
+    lastTest !== null && testFailure === null && now - lastTest.passedAt < testEveryDays * dayMs;
+  const hasTest = testEveryDays > 0 && (isBackupDue || !isProven);
+  return now >= retryAt && (isBackupDue || hasTest) ? { hasBackup: isBackupDue, hasTest } : null;
+}
