@@ -6,6 +6,7 @@ import type { Intent } from "@bulkhead/core/plan";
 import { clusterOfRemoval, maskedLinesOf } from "@bulkhead/core/released";
 import type { DeploymentView, PlanView, Services } from "../context.ts";
 import { forbid } from "../refusal-error.ts";
+import { foreignBackups } from "./backups.ts";
 import { isOwnObject, type Members, scopeAmong } from "./fleet.ts";
 import { foreignChecks } from "./outside-checks.ts";
 
@@ -48,7 +49,7 @@ export function scopedDeployServices(
         const view = await all.plans.create(actor, {
           ...order,
           only,
-          refusals: foreignChecks(part, present, own),
+          refusals: foreignParts(part, present, own),
         });
         const { takesBack } = view;
         const merged = takesBack?.merged ? await ownText(takesBack.merged, own) : null;
@@ -95,7 +96,7 @@ export function scopedDeployServices(
               ),
             );
           requireOwnNodes(partOf(wanted, own.clusters), present, own);
-          const [foreign] = foreignChecks(partOf(wanted, own.clusters), present, own);
+          const [foreign] = foreignParts(partOf(wanted, own.clusters), present, own);
           if (foreign) forbid(foreign);
         }
         const result = await all.deployments.apply(actor, { ...order, within: own.clusters });
@@ -137,6 +138,10 @@ export function scopedDeployServices(
       },
     },
   };
+}
+
+function foreignParts(wanted: Intent, deployed: Intent, own: RoleScope): Refusal[] {
+  return [...foreignChecks(wanted, deployed, own), ...foreignBackups(wanted, deployed, own)];
 }
 
 function filtered({ wlbs, mscs }: Intent, isKept: (name: string) => boolean): Intent {

@@ -3,6 +3,7 @@
 export * from "./backups.ts";
 export { blindSpotRisks } from "./blind-spots.ts";
 export * from "./controller.ts";
+export { databaseProblems } from "./database-problems.ts";
 export * from "./disks.ts";
 export * from "./expiry.ts";
 export * from "./machine.ts";

@@ -45,6 +45,21 @@ export interface MachineSample {
   lagBytes: Record<string, number>;
 }
 
+/** A replicated database, as its primary reports it. It is kept for as long as a machine's sample. */
+export interface DatabaseSample {
+  service: string;
+  at: number;
+  connections: number;
+  connectionLimit: number;
+  transactionsPerSecond: number | null;
+  oldestTransactionS: number;
+  /** The size of all databases. */
+  bytes: number | null;
+  /** How full the file system of the data is, in percent. */
+  disk: number | null;
+  lagBytes: number | null;
+}
+
 /** After `minutesMs`, one sample per `stepMs` remains, which is the step of a week's chart. */
 export const machineRetention = { minutesMs: dayMs + hourMs, stepMs: 30 * minuteMs, allMs: 31 * dayMs };
 

@@ -25,8 +25,8 @@ function slotsIn(shape: Shape, name: string, wrap: (value: unknown) => unknown):
 const slots = slotsIn({ kind: "object", fields: fleetFields }, "", (value) => value);
 const source = { parameters: { password: "Marked-1" } };
 
-function leaking(text: string): string[] {
-  const names = slots
+function leaking(text: string, among: readonly Slot[] = slots): string[] {
+  const names = among
     .filter(({ shape }) => new RegExp(shape.pattern?.source ?? "").test(text))
     .filter(({ shape }) => shape.kind !== "path" || text.startsWith("/"))
     .filter(({ fill }) => JSON.stringify(withoutLiteralsOf(source, fill(text))).includes("Marked"))
@@ -43,7 +43,7 @@ it.each(["it is Marked-1", "pw=Marked-1", "/in?as=Marked-1", "redis://:Marked-1@
 );
 
 it("masks it as the whole value of any field that is not a name", () => {
-  const freeText = slots.filter(({ shape }) => shape.pattern === undefined).map(({ name }) => name);
+  const freeText = slots.filter(({ shape }) => shape.pattern === undefined);
   const names = ["database", "gateways", "ports", "sources", "status", "unit", "user", "vip"];
-  expect(leaking("Marked-1").filter((name) => freeText.includes(name))).toEqual(names);
+  expect(leaking("Marked-1", freeText)).toEqual(names);
 });

@@ -3,7 +3,7 @@
 export interface StringLocation {
   /** The key of the string: a parameter name, a field name, or an index. */
   key: string;
-  /** `command` is run by a shell. `argument` belongs to a probe or a hook. `setting` is mount options, a probe's path or a setting of PostgreSQL. */
+  /** `command` is run by a shell. `argument` belongs to a probe or a hook. `setting` is mount options, a probe's path or a setting or client of PostgreSQL. */
   kind: "parameter" | "command" | "argument" | "setting" | "other";
   /** The enclosing objects and arrays, innermost last. Valid only during the call. */
   parents: readonly object[];
@@ -15,7 +15,7 @@ function kindAt(path: readonly string[]): StringLocation["kind"] {
   if (parent === "parameters" || (path.at(-3) === "nodes" && isFenceDevice)) return "parameter";
   if (key === "encryptionKey" || ["s3.secretKey", "follow.password"].includes(`${parent}.${key}`))
     return "parameter";
-  if (parent === "settings") return "setting";
+  if (parent === "settings" || (parent === "clients" && path.at(-4) === "resources")) return "setting";
   if (parent === "args" || key === "send") return "argument";
   if (key === "command" && parent !== "check" && path.at(-3) !== "hooks") return "command";
   return key === "options" || key === "path" || key === "command" ? "setting" : "other";

@@ -215,7 +215,7 @@ function outageStatus(facts: Facts): Status {
   if (stopped.length > 0 && failed.length === 0)
     return off("stopped", say("resources-offline", facts, stopped));
   const followers = followersOf(seen);
-  if (followers.length > 0) return off("following", say("following", facts.group, followers));
+  if (followers.length > 0) return off("following", say("following", facts, followers));
   // The node that is not reporting may have quorum with the witness.
   if (!view.hasQuorum)
     return evidence.nodes.every(({ isFresh }) => isFresh)

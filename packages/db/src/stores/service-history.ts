@@ -1,5 +1,6 @@
 /** Stores the states and metrics of services. They are observations rather than changes, so they are not audited. */
 import {
+  type DatabaseSample,
   type HostSample,
   historyRetention,
   type MachineSample,
@@ -132,6 +133,36 @@ export function serviceHistoryStore(client: Client, mayChange: () => Promise<voi
         group by 1, 2`;
     },
 
+    /** Safe to repeat: a minute that is already stored is kept. */
+    async addDatabaseSamples(samples: readonly DatabaseSample[]): Promise<void> {
+      await mayChange();
+      await client.$executeRaw`
+        insert into "DatabaseSample" ("service", "at", "connections", "connectionLimit", "transactionsPerSecond",
+          "oldestTransactionS", "bytes", "disk", "lagBytes")
+        select "service", to_timestamp("at" / 1000), "connections", "connectionLimit", "transactionsPerSecond",
+          "oldestTransactionS", "bytes", "disk", "lagBytes"
+        from json_to_recordset(${toJsonText(samples)}::json)
+          as given("service" text, "at" float8, "connections" real, "connectionLimit" real, "transactionsPerSecond" real,
+            "oldestTransactionS" real, "bytes" float8, "disk" real, "lagBytes" float8)
+        on conflict do nothing`;
+    },
+
+    /** A database's average rate of transactions per step, and the largest value of each other metric. */
+    databaseSteps(
+      service: string,
+      { from, to }: TimeRange,
+      stepMs: number,
+    ): Promise<Omit<DatabaseSample, "service">[]> {
+      return client.$queryRaw`
+        select floor(extract(epoch from "at")::float8 * 1000 / ${stepMs}::float8) * ${stepMs}::float8 as "at",
+          max("connections") as "connections", max("connectionLimit") as "connectionLimit",
+          avg("transactionsPerSecond") as "transactionsPerSecond", max("oldestTransactionS") as "oldestTransactionS",
+          max("bytes") as "bytes", max("disk") as "disk", max("lagBytes") as "lagBytes"
+        from "DatabaseSample"
+        where "service" = ${service} and "at" >= ${toDate(from)} and "at" < ${toDate(to)}
+        group by 1`;
+    },
+
     /** Deployments to any of these nodes that started in the range, newest first. */
     async deployments(nodes: readonly string[], { from, to }: TimeRange) {
       const rows = await client.deployment.findMany({
@@ -190,6 +221,10 @@ export async function expireServiceHistory(
       where "endedAt" < ${expiredAt} or "rank" > ${historyRetention.periodsPerService})`;
   await client.$executeRaw`
     delete from "MachineSample"
+    where "at" < ${toDate(now - machineRetention.allMs)} or ("at" < ${toDate(now - machineRetention.minutesMs)}
+      and (extract(epoch from "at") * 1000)::bigint % ${machineRetention.stepMs}::bigint <> 0)`;
+  await client.$executeRaw`
+    delete from "DatabaseSample"
     where "at" < ${toDate(now - machineRetention.allMs)} or ("at" < ${toDate(now - machineRetention.minutesMs)}
       and (extract(epoch from "at") * 1000)::bigint % ${machineRetention.stepMs}::bigint <> 0)`;
   return { serviceSamples, servicePeriods };

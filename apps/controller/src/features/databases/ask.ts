@@ -1,8 +1,14 @@
 /** Sends a `node.database` request to a node, and parses the answer. */
 import { managedDatabases } from "@bulkhead/core/fields";
-import { mask } from "@bulkhead/core/fleet";
 import type { DatabaseAnswer, DatabaseRequest } from "@bulkhead/core/mscs";
-import { type CommandResult, readDatabaseAnswer, readPublicKey, sealSecrets } from "@bulkhead/protocol";
+import { secretMasker } from "@bulkhead/core/secrets";
+import {
+  argumentLengthMax,
+  type CommandResult,
+  readDatabaseAnswer,
+  readPublicKey,
+  sealSecrets,
+} from "@bulkhead/protocol";
 import type { Base } from "../../base/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
 
@@ -15,6 +21,12 @@ export type Asked<Ask extends DatabaseRequest["ask"]> =
   | { ok: true; value: DatabaseAnswer<Ask> }
   | { ok: false; code: CommandResult["code"] | "offline" | "old-agent" | "unreadable"; message: string };
 
+/** False while the agent's version is unknown. */
+export function isAgentTooOld({ live }: Pick<Base, "live">, node: string): boolean {
+  const inventory = live.get(node)?.inventory;
+  return Boolean(inventory) && !inventory?.understands?.includes(managedDatabases);
+}
+
 /** Never rejects. `password` is sealed to the node, whose handler gets it as the argument `password`. */
 export async function askDatabase<Request extends DatabaseRequest>(
   { hub, live, fleetCache }: AskSources,
@@ -25,9 +37,12 @@ export async function askDatabase<Request extends DatabaseRequest>(
   const inventory = live.get(node)?.inventory;
   if (!hub.isOnline(node) || !inventory)
     return { ok: false, code: "offline", message: `${node} is not connected to the controller.` };
-  if (!inventory.understands?.includes(managedDatabases))
+  if (isAgentTooOld({ live }, node))
     return { ok: false, code: "old-agent", message: `The agent on ${node} is too old. Update it.` };
-  const args: Record<string, string> = { request: JSON.stringify(request) };
+  const text = JSON.stringify(request);
+  if (text.length > argumentLengthMax)
+    return { ok: false, code: "bad-params", message: `The request is too large for the agent on ${node}.` };
+  const args: Record<string, string> = { request: text };
   if (password !== undefined) {
     const key = readPublicKey(fleetCache.node(node)?.sealingKey ?? "", "x25519");
     if (!key.ok) return { ok: false, code: "failed", message: `Enroll ${node} again.` };
@@ -39,7 +54,7 @@ export async function askDatabase<Request extends DatabaseRequest>(
     return {
       ok: false,
       code,
-      message: (password ? message.replaceAll(password, mask) : message).slice(0, 2_000),
+      message: (password ? secretMasker([password])(message) : message).slice(0, 2_000),
     };
   const answer = readDatabaseAnswer<Request["ask"]>(request.ask, data);
   return answer.ok ? answer : { ok: false, code: "unreadable", message: answer.problem };

@@ -299,7 +299,7 @@ export async function bundlesFor(applier: Applier, plan: Plan, isChosen: (node: 
   const parts: BundlePart[] = [];
   for (const [node, policy] of Object.entries(plan.policies)) {
     if (!isChosen(node)) continue;
-    parts.push({ node, policy, secrets: await applier.clusterSecrets.forPolicy(policy) });
+    parts.push({ node, policy, secrets: await applier.clusterSecrets.forNode(node, policy) });
   }
   return { sign: (tx: Tx, at: number) => signAll(applier, tx, { parts, at }) };
 }

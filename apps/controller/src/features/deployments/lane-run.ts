@@ -38,7 +38,7 @@ interface Halt {
 
 const failed = (message: Message): Halt => ({ state: "failed", message });
 
-interface LaneResult {
+export interface LaneResult {
   state: "done" | Halt["state"];
   message?: Message;
   services: WatchResult[];

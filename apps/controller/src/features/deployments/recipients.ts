@@ -95,6 +95,10 @@ async function mayRetry(
   if (scope.reissued !== undefined) return false;
   // A node belongs to its former cluster until it has accepted its release.
   const home = policy.service === "none" ? await acceptedPolicy(sources, node) : policy;
+  if ((home?.service ?? "none") === "none" && policy.repositories)
+    return policy.repositories.every(({ cluster }) =>
+      scope.clusters.some((name) => isSameName(name, cluster)),
+    );
   if (!isInClusters(home, scope.clusters)) return false;
   if (isWithin(home, scope)) return true;
   // A shared witness gets its policy first. Unless this pair's own nodes lag too, the stopped change is another pair's.

@@ -48,12 +48,30 @@ export interface RollbackRequest {
   problem: string | null;
 }
 
+/** Stored before a database's first server is restarted. */
+export interface RestartProgress {
+  /** Null if only standbys restart. */
+  move: { to: string } | null;
+  /** When the server of each node that is to restart had started. */
+  startedAt: Record<string, number>;
+}
+
+/** Present once a pair's nodes have the policy, if its databases must load new settings. */
+export interface LaneDatabases {
+  /** The lane's result so far. */
+  message: string | null;
+  activity: string | null;
+  /** By GROUP/RESOURCE. */
+  restarts: Record<string, RestartProgress>;
+}
+
 /** A step's `data`. */
 export interface LaneData {
   cluster: string | null;
   /** Stored before the first bundle is sent, because it cannot be observed again after a restart. */
   before?: Record<string, { generation: number; services: Record<string, Baseline> }>;
   services?: WatchResult[];
+  databases?: LaneDatabases;
   rollback?: RollbackRequest;
 }
 

@@ -23,7 +23,8 @@ import type { JobRunner } from "../jobs/job-runner.ts";
 import type { AgentHub, BundleResult } from "../nodes/links/hub.ts";
 import type { NewestBundles } from "../nodes/newest-bundles.ts";
 import { Delivery } from "./delivery.ts";
-import { LaneRun, type LaneServices, reconnectWithinMs } from "./lane-run.ts";
+import { type ApplySettings, storedResult, withDatabases } from "./lane-databases.ts";
+import { type LaneResult, LaneRun, type LaneServices, reconnectWithinMs } from "./lane-run.ts";
 import { say } from "./messages.ts";
 import { acceptedPolicy } from "./node-progress.ts";
 import { inputOf, laneDataOf, loadRollout, type Rollout, type StoredRollout } from "./rollout-job.ts";
@@ -45,6 +46,8 @@ export class Rollouts implements JobKind {
   readonly locking = "up-front";
   readonly cancelEffect =
     "No more nodes are sent the new policy. Nodes that already have it keep it, and the change stays in the fleet file.";
+  /** Set by the feature `databases`, before any job runs. */
+  applySettings: ApplySettings = async () => ({ result: "done" });
   readonly #options: RolloutOptions;
   readonly #delivery: Delivery;
   /** By job ID. */
@@ -104,22 +107,10 @@ export class Rollouts implements JobKind {
   }
 
   async #runLane(job: Job, step: JobStepRow, rollout: Rollout & { connectMs: number }): Promise<StepResult> {
-    const { id } = job.row;
     if (!laneDataOf(step).rollback) {
-      const lane = new LaneRun({
-        ...this.#options,
-        ...rollout,
-        job,
-        step,
-        delivery: this.#delivery,
-        successorOf: (nodes) => this.#successorOf(id, nodes),
-        overtakenBy: this.#jobsAfter(id)
-          .flatMap((row) => inputOf(row).restores ?? [])
-          .find(({ cluster }) => step.clusters.includes(cluster)),
-      });
-      this.#lanes.set(step, lane);
-      this.#runningLanes.add(lane);
-      const ended = await lane.run().finally(() => this.#runningLanes.delete(lane));
+      const sent = storedResult(step) ?? (await this.#rollOut(job, step, rollout));
+      const { applySettings } = this;
+      const ended = await withDatabases({ ...this.#options, ...rollout, job, step, applySettings }, sent);
       const { lastGoodPlanId: planId, services, ...result } = ended;
       const data = { ...laneDataOf(step), services };
       if (planId === undefined || !inputOf(job.row).rollback) return { ...result, data };
@@ -131,6 +122,24 @@ export class Rollouts implements JobKind {
     return { state: "failed" };
   }
 
+  async #rollOut(job: Job, step: JobStepRow, rollout: Rollout & { connectMs: number }): Promise<LaneResult> {
+    const { id } = job.row;
+    const lane = new LaneRun({
+      ...this.#options,
+      ...rollout,
+      job,
+      step,
+      delivery: this.#delivery,
+      successorOf: (nodes) => this.#successorOf(id, nodes),
+      overtakenBy: this.#jobsAfter(id)
+        .flatMap((row) => inputOf(row).restores ?? [])
+        .find(({ cluster }) => step.clusters.includes(cluster)),
+    });
+    this.#lanes.set(step, lane);
+    this.#runningLanes.add(lane);
+    return await lane.run().finally(() => this.#runningLanes.delete(lane));
+  }
+
   cancelRefusal({ row }: Job): CancelRefusal | null {
     const isRollingBack =
       row.steps.some((step) => laneDataOf(step).rollback) && !row.steps.some(isUnfinished);
@@ -138,6 +147,8 @@ export class Rollouts implements JobKind {
   }
 
   status(_job: Job, step: JobStepRow): StepStatus | null {
+    const activity = laneDataOf(step).databases?.activity;
+    if (activity) return { text: verbatim(activity) };
     const lane = this.#lanes.get(step);
     return lane ? { text: lane.status } : null;
   }

@@ -70,6 +70,9 @@ function progressOf(nodes: Nodes, steps: readonly JobStepRow[], queue: Queue | n
   const halts = steps.filter(hasFailed).map((step) => say("lane", step));
   const { rollbacks } = outcomeOf(steps, []);
   const clusters = rollbacks.filter(({ state }) => state === "running").map(({ cluster }) => cluster);
+  const restarts = steps.filter(isUnfinished).flatMap((step) => laneDataOf(step).databases?.activity ?? []);
+  if (clusters.length === 0 && restarts.length > 0)
+    return paragraph(...halts, queue?.text, ...restarts.map((text) => verbatim(text)));
   const activity =
     clusters.length > 0
       ? say("rolling-back", clusters)

@@ -53,9 +53,10 @@ export interface NodeStates {
 /** `nodes` are the nodes with a bundle in this deployment. For `followUps`, see `Recipients`. */
 export function lanesOf(plan: Plan, nodes: readonly string[], followUps: readonly string[]) {
   const serviceOf = (node: string) => getOwn(plan.policies, node)?.service;
+  const backedUpBy = (node: string): string[] => (followUps.includes(node) ? [] : pairsOfSpare(plan, node));
   const byTitle = new Map<string, Lane>();
   for (const node of nodes)
-    for (const cluster of clustersOfNode(getOwn(plan.policies, node))) {
+    for (const cluster of [...clustersOfNode(getOwn(plan.policies, node)), ...backedUpBy(node)]) {
       const title = `${serviceOf(node) === "wlbs" ? "WLBS cluster" : "MSCS pair"} ${cluster}`;
       byTitle.set(title, { title, cluster, nodes: [...(byTitle.get(title)?.nodes ?? []), node] });
     }
@@ -66,7 +67,7 @@ export function lanesOf(plan: Plan, nodes: readonly string[], followUps: readonl
   const clusters = all.filter(
     (lane) => !isWitnessOnly(lane) || !lane.nodes.every((node) => covered.has(node)),
   );
-  const idle = nodes.filter((node) => serviceOf(node) === "none");
+  const idle = nodes.filter((node) => serviceOf(node) === "none" && backedUpBy(node).length === 0);
   const released = idle.filter((node) => !followUps.includes(node));
   const spare = idle.filter((node) => followUps.includes(node));
   return {
@@ -77,6 +78,17 @@ export function lanesOf(plan: Plan, nodes: readonly string[], followUps: readonl
     ],
   };
 }
+
+/** The pairs whose backups a machine without a service takes. It goes first in their lanes, unless it may still have to be released. */
+function pairsOfSpare({ policies, changes }: Plan, node: string): string[] {
+  const policy = getOwn(policies, node);
+  if (policy?.service !== "none" || !policy.repositories) return [];
+  const wasSpare = changes.some((change) => change.node === node && (change.before ?? "none") === "none");
+  return wasSpare ? [...new Set(policy.repositories.map(({ cluster }) => cluster))] : [];
+}
+
+/** A node with repositories may have to download and install pgBackRest before it accepts its policy. */
+const installMs = 600_000;
 
 export function wavesOf(plan: Plan, lane: Lane, states: NodeStates): Wave[] {
   const having = (service: NodePolicy["service"]) =>
@@ -102,7 +114,13 @@ export function wavesOf(plan: Plan, lane: Lane, states: NodeStates): Wave[] {
       healthyWithinMs: nodeDeployment,
     })),
     ...hostWaves(having("wlbs"), states),
-  ].filter(({ nodes }) => nodes.length > 0);
+  ]
+    .filter(({ nodes }) => nodes.length > 0)
+    .map((each) =>
+      each.nodes.some((node) => getOwn(plan.policies, node)?.repositories)
+        ? { ...each, acceptWithinMs: each.acceptWithinMs + installMs }
+        : each,
+    );
 }
 
 /** Both nodes of the pair, whether they get a bundle or not. */

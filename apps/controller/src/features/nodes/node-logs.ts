@@ -1,7 +1,7 @@
 /** Fetches a node's logs from its agent. Nothing is stored on the controller. */
 
 import type { LogQuery, Missing, NodeLogs } from "@bulkhead/api";
-import { nodeLogs, nodeUnits } from "@bulkhead/core/fields";
+import { managedDatabases, nodeLogs, nodeUnits, serverLogs } from "@bulkhead/core/fields";
 import { createRefusal, fullUnitName, type Refusal } from "@bulkhead/core/fleet";
 import { cureBy } from "@bulkhead/core/problems";
 import { type Masker, secretMasker } from "@bulkhead/core/secrets";
@@ -25,7 +25,11 @@ export interface LogSources {
 const timeoutMs = 15_000;
 
 /** Why the node cannot be asked for its logs now; null if it can. */
-export function logsRefusal({ hub, live }: LogSources, name: string): Refusal | null {
+export function logsRefusal(
+  { hub, live }: LogSources,
+  name: string,
+  feature: string = nodeLogs,
+): Refusal | null {
   if (!hub.isOnline(name))
     return unavailable(name, {
       reason: `${name} is not connected to the controller.`,
@@ -34,9 +38,9 @@ export function logsRefusal({ hub, live }: LogSources, name: string): Refusal | 
   const inventory = live.get(name)?.inventory;
   if (!inventory)
     return unavailable(name, { reason: `${name} has only just connected.`, cure: "Try again." });
-  if (inventory.understands?.includes(nodeLogs)) return null;
+  if (inventory.understands?.includes(feature)) return null;
   return unavailable(name, {
-    reason: `Its agent (${inventory.agentVersion}) is too old to send logs.`,
+    reason: `Its agent (${inventory.agentVersion}) is too old to send ${feature === nodeLogs ? "logs" : "PostgreSQL's log"}.`,
     ...cureBy("Update the agent", { kind: "updateAgent", node: name }),
   });
 }
@@ -49,13 +53,16 @@ export async function fetchLogs(
 ): Promise<NodeLogs | { refusals: Refusal[] } | Missing> {
   const { fleetCache, hub, namedSecrets, clusterSecrets } = sources;
   const known = nodeUnits(fleetCache.policyOf(name));
-  const units = known.filter((each) => unit === null || each === fullUnitName(unit));
+  // A server's log is a file, which cannot be merged with the journal.
+  const files = serverLogs(fleetCache.policyOf(name)).map((log) => log.name);
+  const file = files.find((each) => each === unit);
+  const units = file ? [file] : known.filter((each) => unit === null || each === fullUnitName(unit));
   if (units.length === 0)
     return {
       missing: `Unit ${unit} of ${name}`,
-      cure: `Logs are available only for Bulkhead's units and those in the fleet file: ${known.join(", ")}.`,
+      cure: `Logs are available only for Bulkhead's units and those in the fleet file: ${[...known, ...files].join(", ")}.`,
     };
-  const refusal = logsRefusal(sources, name);
+  const refusal = logsRefusal(sources, name, file ? managedDatabases : nodeLogs);
   if (refusal) return { refusals: [refusal] };
   const args = { query: JSON.stringify({ units, ...range } satisfies JournalQuery) };
   const { code, message, data } = await hub.command({ node: name, verb: "node.logs", args, timeoutMs });

@@ -1,5 +1,5 @@
 /**
- * Keys shared by the members of a cluster: WLBS heartbeat keys, Corosync authkeys, and certificates for pairs and witnesses. They are
+ * Keys shared by the members of a cluster: WLBS heartbeat keys, Corosync authkeys, and certificates for witnesses and backups. They are
  * generated on first use, stored in DIR/secrets/cluster-secrets.json (mode 0600), and sent to nodes only in sealed form.
  */
 import { randomBytes } from "node:crypto";
@@ -32,13 +32,25 @@ export interface SharedCopy {
   write(text: string): Promise<void>;
 }
 
+interface Authority {
+  authority: KeyedCertificate;
+  certificates: Record<string, KeyedCertificate>;
+}
+
+/** pgBackRest admits clients by their common name, so a pair's certificate must not pass for that of a node with the same name. */
+const authorityNames = { witnessTls: "Bulkhead witness CA", backupTls: "Bulkhead backup CA" };
+type Use = keyof typeof authorityNames;
+type Tls = NonNullable<BundleSecrets[Use]>;
+
 interface Stored {
   /** Incremented on each write. Absent in files from earlier versions. */
   revision?: number;
   heartbeatKeys: Record<string, { id: number; key: string }[]>;
   corosyncAuthkeys: Record<string, string>;
   /** Absent until there is a pair with a witness. */
-  witnessTls?: { authority: KeyedCertificate; certificates: Record<string, KeyedCertificate> };
+  witnessTls?: Authority;
+  /** Absent until Bulkhead backs up a database. */
+  backupTls?: Authority;
   rotations?: Record<string, LegacyRotation>;
 }
 
@@ -93,7 +105,7 @@ export class ClusterSecrets {
     await this.#saved.catch(() => this.#save());
     if (policy.service === "wlbs") return { heartbeatKeys: await this.#heartbeatKeys(policy.wlbs.cluster) };
     if (policy.service === "witness")
-      return { witnessTls: await this.#witnessTls(ownerOf(policy), qnetdName) };
+      return { witnessTls: await this.#tls("witnessTls", ownerOf(policy), { name: qnetdName }) };
     if (policy.service !== "mscs") return null;
     const { cluster, witness, engine } = policy.mscs;
     if (engine === "adopted") return null;
@@ -104,7 +116,17 @@ export class ClusterSecrets {
       await this.#save();
     }
     if (witness === null) return { corosyncAuthkey };
-    return { corosyncAuthkey, witnessTls: await this.#witnessTls(ownerOf(policy), cluster) };
+    return { corosyncAuthkey, witnessTls: await this.#tls("witnessTls", ownerOf(policy), { name: cluster }) };
+  }
+
+  /** Those of `forPolicy`, and the node's own certificate if it takes part in backups. */
+  async forNode(node: string, policy: NodePolicy): Promise<BundleSecrets | null> {
+    const shared = await this.forPolicy(policy);
+    if (!policy.repositories?.length) return shared;
+    const machines = policy.repositories.flatMap(({ machine, nodes }) => [machine, ...nodes]);
+    const addresses = [...new Set(machines.flatMap((one) => (one.node === node ? one.address : [])))].sort();
+    const owner = [node, ...addresses].join(" ");
+    return { ...shared, backupTls: await this.#tls("backupTls", owner, { name: node, addresses }) };
   }
 
   /** When the witness certificate of a node with this policy expires, if it is due for renewal. Otherwise null. */
@@ -148,8 +170,10 @@ export class ClusterSecrets {
 
   /** All keys, for masking. */
   get values(): string[] {
-    const { heartbeatKeys, corosyncAuthkeys, witnessTls } = this.#stored;
-    const certificates = witnessTls ? [witnessTls.authority, ...Object.values(witnessTls.certificates)] : [];
+    const { heartbeatKeys, corosyncAuthkeys, witnessTls, backupTls } = this.#stored;
+    const certificates = [witnessTls, backupTls].flatMap((tls) =>
+      tls ? [tls.authority, ...Object.values(tls.certificates)] : [],
+    );
     const keyed = [...Object.values(heartbeatKeys).flat(), ...certificates];
     return [...keyed.map(({ key }) => key), ...Object.values(corosyncAuthkeys)];
   }
@@ -166,22 +190,23 @@ export class ClusterSecrets {
   }
 
   /** Serialized, so that two bundles in one deployment cannot create two certificate authorities. */
-  #witnessTls(owner: string, name: string): Promise<NonNullable<BundleSecrets["witnessTls"]>> {
+  #tls(use: Use, owner: string, subject: { name: string; addresses?: string[] }): Promise<Tls> {
     return this.#certificates.run(async () => {
       const now = this.#nowMs();
-      const present = this.#stored.witnessTls;
+      const present = this.#stored[use];
       const tls =
         present === undefined || expiryOf(present.authority) === null
-          ? { authority: await makeAuthority(now), certificates: {} }
+          ? { authority: await makeAuthority(now, undefined, authorityNames[use]), certificates: {} }
           : { ...present };
-      if (expiresSoon(tls.authority, now)) tls.authority = await makeAuthority(now, tls.authority);
+      if (expiresSoon(tls.authority, now))
+        tls.authority = await makeAuthority(now, tls.authority, authorityNames[use]);
       const known = getOwn(tls.certificates, owner);
       const own =
         known === undefined || expiresSoon(known, now)
-          ? await makeCertificate(tls.authority, name, now)
+          ? await makeCertificate(tls.authority, subject, now)
           : known;
       if (own !== known || tls.authority !== present?.authority) {
-        this.#stored.witnessTls = { ...tls, certificates: { ...tls.certificates, [owner]: own } };
+        this.#stored[use] = { ...tls, certificates: { ...tls.certificates, [owner]: own } };
         await this.#save();
       }
       return { caCert: tls.authority.cert, ...own };

@@ -6,6 +6,7 @@ import {
   namedRedactions,
   type Redactions,
   redact,
+  referencesIn,
   secretId,
   secretNameOf,
   secretsUsedBy,
@@ -89,7 +90,7 @@ export class NamedSecrets {
   /** The values that the node's bundle needs, by ID; null if none. Call this in the transaction that stores the bundle. */
   async sealTo(tx: Tx, node: string, policy: NodePolicy): Promise<Record<string, string> | null> {
     if (this.#rows.length === 0) return null;
-    const ids = secretsUsedBy(servicePolicy(policy));
+    const ids = secretsUsedBy([servicePolicy(policy), policy.repositories]);
     const rows = this.#rows.filter((row) => ids.includes(secretId(row)));
     for (const row of rows) {
       if (!row.sealedTo.includes(node)) row.sealedTo.push(node);
@@ -97,6 +98,12 @@ export class NamedSecrets {
     }
     this.#byNode.delete(node);
     return rows.length === 0 ? null : valuesOf(rows);
+  }
+
+  /** The value that a policy's reference stands for. */
+  resolve(reference: string): string | undefined {
+    const [id] = referencesIn(reference);
+    return this.#rows.find((row) => secretId(row) === id)?.value;
   }
 
   /** Only values that the node was given count. Otherwise it could test guesses of other clusters' secrets. */
@@ -146,7 +153,7 @@ export class NamedSecrets {
   }
 }
 
-/** A witness needs no secret of its pair. */
+/** A witness needs no secret of its pair, except those of the repositories that it holds. */
 function servicePolicy(policy: NodePolicy | null): { cluster: string } | null {
   if (policy?.service === "wlbs") return policy.wlbs;
   return policy?.service === "mscs" ? policy.mscs : null;

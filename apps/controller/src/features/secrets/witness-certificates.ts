@@ -1,6 +1,7 @@
 /**
  * Certificates for mutual authentication between pairs and witnesses: one CA per fleet, and one certificate per pair and per witness.
- * Corosync dictates the names: "Qnetd Server" for the witness, and the cluster name for a pair.
+ * Corosync dictates the names: "Qnetd Server" for the witness, and the cluster name for a pair. Backups have a second CA, and
+ * one certificate per machine.
  */
 // The x509 library uses decorators, which need this polyfill loaded first.
 import "reflect-metadata";
@@ -28,11 +29,15 @@ const algorithm = {
 };
 
 /** A renewed CA keeps the key and name of the `former` one, so that nodes with either of them trust each other. */
-export async function makeAuthority(now: number, former?: KeyedCertificate): Promise<KeyedCertificate> {
+export async function makeAuthority(
+  now: number,
+  former?: KeyedCertificate,
+  name: string = "Bulkhead witness CA",
+): Promise<KeyedCertificate> {
   const keys = former ? await keysOf(former) : await makeKeys();
   const cert = await x509.X509CertificateGenerator.createSelfSigned({
     serialNumber: serialNumber(),
-    name: [{ CN: ["Bulkhead witness CA"] }],
+    name: [{ CN: [name] }],
     ...lifetime(now),
     signingAlgorithm: algorithm,
     keys,
@@ -45,10 +50,10 @@ export async function makeAuthority(now: number, former?: KeyedCertificate): Pro
   return { cert: cert.toString("pem"), key: await keyText(keys.privateKey) };
 }
 
-/** `name` becomes the subject's common name. */
+/** `name` becomes the subject's common name. With `addresses`, a client can also verify that it has reached that machine. */
 export async function makeCertificate(
   authority: KeyedCertificate,
-  name: string,
+  { name, addresses }: { name: string; addresses?: readonly string[] },
   now: number,
 ): Promise<KeyedCertificate> {
   const keys = await makeKeys();
@@ -68,9 +73,18 @@ export async function makeCertificate(
         true,
       ),
       await x509.AuthorityKeyIdentifierExtension.create(issuer.publicKey),
+      ...(addresses ? [alternativeNames(name, addresses)] : []),
     ],
   });
   return { cert: cert.toString("pem"), key: await keyText(keys.privateKey) };
+}
+
+/** Older versions of pgBackRest compare even an address only with the DNS names. */
+function alternativeNames(name: string, addresses: readonly string[]): x509.Extension {
+  return new x509.SubjectAlternativeNameExtension([
+    ...[name, ...addresses].map((value) => ({ type: "dns", value }) as const),
+    ...addresses.map((value) => ({ type: "ip", value }) as const),
+  ]);
 }
 
 /** True if the certificate expires soon or cannot be parsed. */

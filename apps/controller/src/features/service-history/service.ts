@@ -137,7 +137,7 @@ function attemptViews(attempts: readonly Attempt[]): OutsideAttempt[] {
   return [...rows].sort(([a], [b]) => compareNames(a, b)).map(([, row]) => row);
 }
 
-function stepsOf(range: TimeRange, now: number) {
+export function stepsOf(range: TimeRange, now: number): { stepMs: number; from: number; times: number[] } {
   const stepMs = chartStepMs(range, now);
   const from = Math.floor(range.from / stepMs) * stepMs;
   const times = Array.from({ length: Math.ceil((range.to - from) / stepMs) }, (_, at) => from + at * stepMs);
@@ -192,7 +192,7 @@ async function readMetrics({ db, clock }: HistoryServiceOptions, { id }: Service
 }
 
 /** Drops the noise that single-precision storage adds. */
-const rounded = (value: number | null): number | null =>
+export const rounded = (value: number | null): number | null =>
   value === null ? null : Math.round(value * 10_000) / 10_000;
 
 async function readMarkers(

@@ -2,6 +2,7 @@
 import { findObstacle, pairChecks } from "../checks/catalog.ts";
 import { type FoundGap, type Gap, gapText, type LivePair, renderGap } from "../checks/check.ts";
 import type { MscsPolicy } from "../types.ts";
+import { followersOf } from "./instances.ts";
 
 export interface Protection {
   isProtected: boolean;
@@ -52,7 +53,7 @@ export function protectionGaps(policy: MscsPolicy, evidence: ProtectionEvidence)
   return [...all.filter(({ isFailedTest }) => isFailedTest), ...faults, ...at("warning")].map(renderGap);
 }
 
-/** Readiness for a takeover matters only while there is a standby, and the group is meant to run. */
+/** Readiness for a takeover matters only while there is a standby, and the group is meant to take clients. */
 function mattersNow({ node, group }: FoundGap, { policy, view }: LivePair): boolean {
   if (node === undefined && group === undefined) return true;
   return (
@@ -60,6 +61,8 @@ function mattersNow({ node, group }: FoundGap, { policy, view }: LivePair): bool
     policy.nodes.every((member) =>
       view.nodes.some(({ name, state }) => name === member.node && state === "up"),
     ) &&
-    !view.groups.some(({ name, isOrderedOffline }) => name === group && isOrderedOffline)
+    !view.groups.some(
+      (seen) => seen.name === group && (seen.isOrderedOffline || followersOf(seen).length > 0),
+    )
   );
 }

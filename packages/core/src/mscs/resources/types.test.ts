@@ -1,5 +1,6 @@
 /** Consistency checks for the resource type descriptors. */
 import { expect, it } from "vitest";
+import { declaredFields } from "../databases/fields.ts";
 import { sampleCommon } from "../testing/sample.ts";
 import { holdsSharedDisk, resourceType, resourceTypes } from "./types.ts";
 
@@ -8,7 +9,9 @@ it("lists every type once, and maps every field to an agent parameter", () => {
   for (const { type, fields, agent, optionalAgent } of resourceTypes) {
     if (agent === null) continue;
     // A change of a parameter would restart the resource, so compile-arbiter.ts passes waitForFencing with each operation.
-    const told = [...Object.keys(agent.parameters), optionalAgent?.flag, "waitForFencing"];
+    // For the same reason, the node's agent writes the declared fields to files.
+    const declared = type === "replicatedPostgresql" ? declaredFields.map(({ name }) => name) : [];
+    const told = [...Object.keys(agent.parameters), optionalAgent?.flag, "waitForFencing", ...declared];
     const rest = fields.map(({ name }) => name).filter((name) => !told.includes(name));
     // The remaining parameters come from the type's `write` function.
     expect(rest.length === 0 || agent.write !== undefined, type).toBe(true);

@@ -4,7 +4,7 @@ import { randomUUID } from "node:crypto";
 import type { Actor, OverridableRule, PlanRequest, PlanView } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
 import { canonicalJson, type Refusal } from "@bulkhead/core/fleet";
-import { type Intent, isBlocking, type PlanReport } from "@bulkhead/core/plan";
+import { type Intent, isBlocking, type Plan, type PlanReport } from "@bulkhead/core/plan";
 import { withoutLiteralsOf } from "@bulkhead/core/secrets";
 import { type Db, type PlanRow, sha256 } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
@@ -34,6 +34,8 @@ export interface Planner extends ProgressSources {
   namedSecrets: NamedSecrets;
   clusterSecrets: ClusterSecrets;
   clock: Clock;
+  /** Asks the nodes about the plan's changes to databases. Set by the feature `databases`. */
+  checkDatabases?: (plan: Plan) => Promise<Refusal[]>;
 }
 
 /** The fleet file before the first deployment. */
@@ -60,7 +62,9 @@ export async function createPlan(
     : null;
   const found = [...(order.refusals ?? []), ...refusals, ...(lost ? [revertWarning(lost)] : [])];
   const limits = { actor, override, scope, earlier, keepsSecrets };
-  const { report, hash } = await buildReport(planner, { parsed, refusals: found }, limits);
+  const built = await buildReport(planner, { parsed, refusals: found }, limits);
+  // Only the controller's own plans have a scope. They bring back what has run before, and no check may stop them.
+  const { report, hash } = order.scope ? built : await withDatabaseChecks(planner, built);
   if (earlier) report.revertsTo = earlier.id;
   if (keepsSecrets) report.keepsSecrets = true;
   // Lines refer to the submitted file, not to its combination with the active one. A valid plan is not worth a second parse.
@@ -167,6 +171,16 @@ async function buildReport(
   const stopped = retried.filter((node) => planner.bundles.of(node)?.state !== "offline");
   const warnings = [...refusals, ...(stopped.length > 0 ? [retryWarning(stopped)] : [])];
   return { report: { ...report, refusals: [...warnings, ...report.refusals] }, hash };
+}
+
+async function withDatabaseChecks(
+  { checkDatabases }: Planner,
+  { report, hash }: PlanResult,
+): Promise<PlanResult> {
+  const found = report.plan && checkDatabases ? await checkDatabases(report.plan) : [];
+  const refusals = [...found, ...report.refusals];
+  if (!isBlocking(found)) return { report: { ...report, refusals }, hash };
+  return { report: { refusals, plan: null, summary: "Refused: a database's check has failed" }, hash: null };
 }
 
 /** The plan with the validation reports that should be reviewed before it is applied. */

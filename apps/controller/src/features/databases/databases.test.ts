@@ -1,0 +1,284 @@
+/** A replicated database through the API, with fake agents: its settings, restarts, status, source and backup machine. */
+import { X509Certificate } from "node:crypto";
+import type { DatabaseSamples, DatabaseView, DeploymentView, JobView, PlanView } from "@bulkhead/api";
+import { supportedFeatures } from "@bulkhead/core/fields";
+import { beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { eventually, startStory } from "../../testing/story.ts";
+import { passTime, skipWatchPeriods, useTimeTravel } from "../../testing/time-travel.ts";
+import { FakePair } from "./testing/fake-pair.ts";
+
+const travel = useTimeTravel();
+const story = startStory();
+skipWatchPeriods(story);
+const sql = { cluster: "data", group: "sql" };
+let pair: FakePair;
+
+const file = (database = "", group = ""): string => `version: 1
+mscs:
+  data:
+    nodes: [db-1, db-2]
+    witness: witness-1
+    fencing: { agent: fence_test, nodes: { db-1: { plug: db-1 }, db-2: { plug: db-2 } } }
+    groups:
+      sql:
+        ${group}
+        resources:
+          db: { type: replicatedPostgresql, ${database} }
+          ip: { type: ipAddress, address: 10.77.0.50/24, dependsOn: [db] }
+`;
+const withLimit = (limit: number): string => file(`settings: { max_connections: ${limit} }`);
+const plan = async (yaml: string) => (await story.rig.mutate<PlanView>("plans.create", { yaml })).data;
+const view = async () => (await story.rig.query<DatabaseView>("databases.get", sql)).data;
+const problems = async () => (await story.snapshot()).problems;
+const standby = (): string => (pair.primary === "db-1" ? "db-2" : "db-1");
+const asked = (ask: string) => pair.requests.filter(({ request }) => request.ask === ask);
+
+async function start(yaml: string): Promise<string> {
+  const { id: planId, hash } = await plan(yaml);
+  return (await story.rig.mutate<DeploymentView>("deployments.start", { planId, hash })).data.id;
+}
+
+const finished = (id: string): Promise<JobView> =>
+  eventually(async () => {
+    const { data } = await story.rig.query<JobView>("jobs.get", { id });
+    expect(data.state).not.toBe("running");
+    return data;
+  });
+
+async function untilActivity(id: string, text: string): Promise<void> {
+  await eventually(async () => {
+    await story.rig.whileDeploying?.(id);
+    expect((await story.rig.query<DeploymentView>("deployments.get", { id })).data.why).toContain(text);
+  });
+}
+
+async function setFeatures(node: string, understands: readonly string[]): Promise<void> {
+  Object.assign(story.agent(node), { understands }).reportInventory();
+  await passTime(story, 500);
+}
+
+beforeAll(async () => {
+  await story.joinAll();
+  for (const node of story.agents.keys()) await setFeatures(node, supportedFeatures);
+  pair = new FakePair([story.agent("db-1"), story.agent("db-2")]);
+  await passTime(story, 500);
+  expect(await story.rig.deploy(file())).toMatchObject({ state: "done" });
+}, 120_000);
+
+beforeEach(() => {
+  pair.events.length = 0;
+  pair.requests.length = 0;
+});
+
+describe("status", () => {
+  it("shows the servers and a connection string for each database", async () => {
+    expect(await view()).toMatchObject({
+      servers: [
+        { node: "db-1", role: "primary", status: { version: "17.2" } },
+        { node: "db-2", role: "replica", error: null },
+      ],
+      connections: [{ uri: "postgresql://shop@10.77.0.50:5432/shop%27s" }, { database: "postgres" }],
+      following: null,
+      backup: null,
+    });
+    expect((await story.rig.query("databases.get", { ...sql, group: "other" })).status).toBe(404);
+  });
+
+  it("stores a sample each minute", async () => {
+    await eventually(async () => {
+      travel(1);
+      await passTime(story, 1_500);
+      const { data } = await story.rig.query<DatabaseSamples>("databases.samples", {
+        ...sql,
+        from: Date.now() - 3e6,
+      });
+      const at = data.transactionsPerSecond.findLastIndex((value) => value !== null);
+      expect([data.connections[at], data.bytes[at], data.disk[at], data.lagBytes[at]]).toEqual([
+        5, 100, 25, 0,
+      ]);
+    });
+  });
+
+  it("reads the server's log", async () => {
+    const unit = (await view()).logName;
+    expect((await story.rig.query("nodes.logs", { name: "db-1", unit })).data).toMatchObject({
+      units: [unit],
+    });
+  });
+
+  it("sends nothing new to a released agent", async () => {
+    await setFeatures("db-2", ["node logs"]);
+    await passTime(story, 2_500);
+    pair.requests.length = 0;
+    const { servers, logName: unit } = await view();
+    expect(servers[1]).toMatchObject({
+      role: "replica",
+      status: null,
+      error: expect.stringContaining("too old"),
+    });
+    expect((await story.rig.query("nodes.logs", { name: "db-2", unit })).status).toBe(409);
+    expect((await story.rig.mutate("databases.restart", sql)).message).toContain("too old");
+    expect(pair.requests.filter(({ node }) => node === "db-2")).toEqual([]);
+    await setFeatures("db-2", supportedFeatures);
+  });
+
+  it("creates a user, whose password only the caller and the primary get", async () => {
+    const { data } = await story.rig.mutate<{ uri: string }>("databases.create", { ...sql, name: "app" });
+    const [{ node, password = "" } = {}] = asked("create");
+    expect([node, data.uri]).toEqual(["db-1", `postgresql://app:${password}@10.77.0.50:5432/app`]);
+    expect(await story.auditOf("database.create")).toHaveLength(1);
+    const { data: log } = await story.rig.query("audit.list", { limit: 500 });
+    expect(JSON.stringify([log, story.agent("db-1").commands])).not.toContain(password);
+  });
+});
+
+describe("settings", () => {
+  it("refuses what the nodes' PostgreSQL rejects, once for both", async () => {
+    pair.findings = [{ isError: true, message: "work_mem is invalid.", fix: "Correct it." }];
+    const { id: planId, hash, report } = await plan(file("settings: { work_mem: lots }"));
+    pair.findings = [];
+    expect(report.plan).toBeNull();
+    expect(report.refusals.filter(({ rule }) => rule === "B-database")).toMatchObject([
+      {
+        severity: "error",
+        message: "data/sql: work_mem is invalid",
+        reason: expect.stringContaining("db-1 and db-2"),
+      },
+    ]);
+    expect((await story.rig.mutate("deployments.start", { planId, hash })).status).toBe(409);
+  });
+
+  it("only warns if a node cannot check", async () => {
+    const agent = story.agent("db-2");
+    const { answer } = agent;
+    agent.answer = () => ({ code: "failed", message: "No space left" });
+    const { report } = await plan(file("settings: { work_mem: 8MB }"));
+    agent.answer = answer;
+    expect(report.plan).not.toBeNull();
+    expect(report.refusals).toContainEqual(expect.objectContaining({ rule: "B-database", severity: "warn" }));
+  });
+
+  it("restarts nothing for a setting that a reload applies", async () => {
+    expect(await story.rig.deploy(file("settings: { work_mem: 8MB }"))).toMatchObject({ state: "done" });
+    expect(pair.events).toEqual([]);
+  });
+
+  it("restarts the replica and moves once", async () => {
+    const { state, why } = await story.rig.deploy(withLimit(200));
+    expect([state, pair.events]).toEqual(["done", ["restart db-2", "move db-2"]]);
+    expect(why).toContain("data/sql was restarted, and now runs on db-2.");
+  });
+
+  it("rolls back without a move if the replica does not start", async () => {
+    pair.fatalLimit = "9999";
+    const { state, services, rollbacks } = await story.rig.deploy(withLimit(9999));
+    expect([state, services?.[0]?.result, rollbacks?.[0]?.state]).toEqual(["failed", "harmed", "done"]);
+    expect(pair.events).toEqual([`restart ${standby()}`]);
+    expect((await story.rig.query<{ yaml: string }>("intent.current")).data.yaml).toContain("200");
+    expect(asked("check")).toHaveLength(2);
+  });
+
+  it("keeps a change for which the replica cannot take over, and restarts on request", async () => {
+    pair.isReplicaReady = false;
+    pair.report();
+    const id = await start(withLimit(150));
+    await untilActivity(id, "can take over");
+    await passTime(story, 31_000);
+    expect(await story.rig.ended(id)).toMatchObject({ state: "failed", rollbacks: [] });
+    expect((await problems()).map(({ code }) => code)).toContain("restart-pending");
+    expect((await story.rig.mutate("databases.restart", sql)).status).toBe(409);
+    expect(pair.events).toEqual([]);
+
+    pair.isReplicaReady = true;
+    pair.report();
+    await passTime(story, 500);
+    const to = standby();
+    const { data: job } = await story.rig.mutate<JobView>("databases.restart", sql);
+    expect(await finished(job.id)).toMatchObject({ kind: "database", state: "done" });
+    expect(pair.events).toEqual([`restart ${to}`, `move ${to}`]);
+    expect((await problems()).map(({ code }) => code)).not.toContain("restart-pending");
+  });
+
+  it("continues after the controller has restarted, without repeating a step", async () => {
+    const to = standby();
+    pair.isHeld = true;
+    const id = await start(withLimit(300));
+    await untilActivity(id, "Restarting the replica");
+    await eventually(() => expect(asked("restartReplica")).toHaveLength(1));
+    await Promise.all([...story.agents.values()].map((agent) => agent.disconnect()));
+    await story.rig.restart(() => pair.release());
+    for (const agent of story.agents.values())
+      Object.assign(agent, { baseUrl: story.rig.controller.url }).connect();
+    expect(await story.rig.ended(id)).toMatchObject({ state: "done" });
+    expect(pair.events).toEqual([`restart ${to}`, `move ${to}`]);
+  });
+
+  it("names an override", async () => {
+    pair.overrides = [
+      { name: "max_connections", by: "ALTER SYSTEM", reset: "ALTER SYSTEM RESET max_connections;" },
+    ];
+    await passTime(story, 2_500);
+    await view();
+    await eventually(async () =>
+      expect((await problems()).find(({ code }) => code === "setting-overridden")?.fix).toContain(
+        `"ALTER SYSTEM RESET max_connections;" on ${pair.primary}`,
+      ),
+    );
+    pair.overrides = [];
+  });
+});
+
+describe("a source", () => {
+  const follow = 'follow: { hosts: [10.77.0.9], user: copier, password: "${secret:source}" }';
+  const settings = "settings: { max_connections: 300 }";
+
+  it("is checked with its password, and following it is no failure", async () => {
+    await story.rig.mutate("secrets.set", { cluster: "data", name: "source", value: "invented-1" });
+    pair.primary = null;
+    pair.report();
+    await passTime(story, 2_500);
+    expect(await story.rig.deploy(file(`${settings}, ${follow}`))).toMatchObject({ state: "done" });
+    expect(asked("check").map(({ password }) => password)).toEqual(["invented-1", "invented-1"]);
+    expect(await view()).toMatchObject({
+      servers: [{ role: "follower" }, { role: "follower" }],
+      following: { source: "10.77.0.9", state: "streaming", lagBytes: 7 },
+    });
+    const { services, problems: found } = await story.snapshot();
+    expect(services[0]).toMatchObject({ cause: "following", affectsClients: false });
+    expect(found.filter(({ severity, subject }) => severity !== "note" && subject?.name === "sql")).toEqual(
+      [],
+    );
+  });
+
+  it("is a problem while it sends no WAL", async () => {
+    pair.following = "interrupted";
+    pair.report();
+    await eventually(async () =>
+      expect((await problems()).map(({ code }) => code)).toContain("following-interrupted"),
+    );
+  });
+
+  it("is not checked again for another change", async () => {
+    await plan(file(`settings: { max_connections: 301 }, ${follow}`));
+    expect(JSON.stringify(asked("check"))).not.toContain("copier");
+    pair.primary = "db-1";
+    pair.report();
+    await passTime(story, 1_000);
+  });
+});
+
+it("gives a spare backup machine the key and a certificate, in the pair's lane", async () => {
+  await story.rig.mutate("secrets.set", { cluster: "data", name: "key", value: "invented-2" });
+  const backup = 'backup: { machine: web-3, encryptionKey: "${secret:key}" }';
+  const { id, state } = await story.rig.deploy(file("settings: { max_connections: 300 }", backup));
+  expect([state, (await finished(id)).steps.map(({ name }) => name)]).toEqual(["done", ["MSCS pair data"]]);
+  const [machine, node, witness] = ["web-3", "db-1", "witness-1"].map((name) =>
+    story.agent(name).secrets.at(-1),
+  );
+  expect(Object.values(machine?.named ?? {})).toEqual(["invented-2"]);
+  expect([witness?.backupTls, witness?.named]).toEqual([undefined, undefined]);
+  const certificate = new X509Certificate(machine?.backupTls?.cert ?? "");
+  expect([certificate.subject, certificate.checkIP("10.77.0.3")]).toEqual(["CN=web-3", "10.77.0.3"]);
+  expect(certificate.verify(new X509Certificate(node?.backupTls?.caCert ?? "").publicKey)).toBe(true);
+  expect(node?.backupTls?.caCert).not.toBe(node?.witnessTls?.caCert);
+});

@@ -1,0 +1,88 @@
+/** Replicated databases: their status, their declared settings, and restarts. See docs/guides/postgresql-settings.md. */
+import type { DatabasesContext, DatabaseTarget, Missing } from "@bulkhead/api";
+import { databaseProblems } from "@bulkhead/core/doctor";
+import type { Base, Feature } from "../../base/feature.ts";
+import type { CommandsFeature } from "../commands/feature.ts";
+import type { DeploymentsFeature } from "../deployments/feature.ts";
+import type { JobsFeature } from "../jobs/feature.ts";
+import type { NodesFeature } from "../nodes/feature.ts";
+import type { SecretsFeature } from "../secrets/feature.ts";
+import type { ServicesFeature } from "../services/feature.ts";
+import type { StatusFeature } from "../status/feature.ts";
+import { applySettings } from "./apply-settings.ts";
+import { type Database, deployedDatabases, findDatabase, requireDatabase, stateOf } from "./catalog.ts";
+import { createDatabase } from "./create.ts";
+import { checkDatabases } from "./plan-check.ts";
+import { Readings } from "./readings.ts";
+import { RestartJob } from "./restart-job.ts";
+import { DatabaseSampler, readSamples } from "./samples.ts";
+import type { Sources } from "./sources.ts";
+import { databaseView } from "./view.ts";
+
+interface Uses {
+  secrets: SecretsFeature;
+  nodes: NodesFeature;
+  services: ServicesFeature;
+  jobs: JobsFeature;
+  deployments: DeploymentsFeature;
+  status: StatusFeature;
+  commands: CommandsFeature;
+}
+
+export function startDatabases(
+  base: Base,
+  { secrets, nodes: { hub }, services, jobs: { runner }, deployments, status, commands }: Uses,
+): Feature {
+  const { fleetCache } = base;
+  const readings = new Readings({ ...base, hub });
+  const sources: Sources = {
+    ...base,
+    hub,
+    readings,
+    runner,
+    namedSecrets: secrets.namedSecrets,
+    verifier: services.verifier,
+    mscs: commands.mscs,
+    operations: (pair) => status.snapshots.now().mscs.find(({ name }) => name === pair)?.acts ?? [],
+  };
+  const sampler = new DatabaseSampler({ ...base, readings });
+  const restarts = new RestartJob(sources);
+  runner.register(restarts);
+  deployments.applier.checkDatabases = (plan) => checkDatabases(sources, plan);
+  deployments.rollouts.applySettings = (change, work) => applySettings(sources, change, work);
+
+  async function about<T>(
+    target: DatabaseTarget,
+    work: (database: Database) => Promise<T>,
+  ): Promise<T | Missing> {
+    const database = requireDatabase(fleetCache, target);
+    return "missing" in database ? database : await work(database);
+  }
+
+  const databases: DatabasesContext = {
+    async get(target) {
+      const database = findDatabase(fleetCache, target);
+      return database === null || "missing" in database ? database : await databaseView(sources, database);
+    },
+    samples: (query) => about(query, (database) => readSamples(base, database, query.from)),
+    create: (actor, request) =>
+      about(request, (database) => createDatabase(sources, actor, { ...request, database })),
+    restart: (actor, target) => about(target, (database) => restarts.start(actor, database)),
+  };
+  return {
+    services: () => ({ databases }),
+    tick: () => sampler.check(),
+    problems: () =>
+      deployedDatabases(fleetCache).flatMap((database) => {
+        const { cluster } = database.pair;
+        return databaseProblems({
+          cluster,
+          database,
+          readings: readings.running(database),
+          seen: database.resource.follow && stateOf(base, database).seen,
+          isBusy: runner.lockHolder({ clusters: [cluster], nodes: [] }) !== null,
+        });
+      }),
+    stop: async () => sampler.close(),
+  };
+}
