@@ -55,7 +55,7 @@ import {
   waitUntilOnline,
   withLabFencing,
 } from "../machines/steps.ts";
-import { asAdmin, commits, restoreSettings, saveSettings } from "../replicated/admin.ts";
+import { addShop, commits, restoreSettings, saveSettings } from "../replicated/admin.ts";
 import {
   heal,
   home,
@@ -99,16 +99,6 @@ async function packageRelease(): Promise<void> {
 async function bootMachines(): Promise<void> {
   machines = startMachines("--system", await bareSystem(suite));
   await bootOnly(machines, [...all, controller]);
-}
-
-/** What the lab's clients and the scenarios need. */
-async function addShop(primary: string): Promise<void> {
-  const rules = "1i local all all trust\\nhost shop shop samenet trust";
-  for (const node of pair)
-    await asAdmin(node, `sed -i '${rules}' $etc/pg_hba.conf; pg_ctl -s -D $data reload`);
-  const tables =
-    "CREATE TABLE visits (host text PRIMARY KEY, count bigint); CREATE TABLE ledger (seq bigint PRIMARY KEY)";
-  await asAdmin(primary, `createuser shop; createdb -O shop shop; psql -U shop -c '${tables}'`);
 }
 
 /** Each postmaster's process ID and start time, and the failures that Pacemaker has counted. */

@@ -34,7 +34,7 @@ export function bareSystem(variant: string, cached: readonly string[] = []): Pro
   const needs = [
     ...roles.map((role) => installCommandFor(role, suite)),
     installPackageDependencies,
-    `${forRoles} openipmi`,
+    `${forRoles} openipmi pgbackrest`,
     // One at a time, because they may conflict.
     ...cached.map((name) => `apt-get install --no-install-recommends ${name}`),
   ];

@@ -84,3 +84,18 @@ export async function expectTakeover({
   await expect.poll(async () => (await inNode("client", psql)).stdout, patience).toBe("1|f\n");
   expect(await owner()).toBe(replica);
 }
+
+export const shopTables =
+  "CREATE TABLE visits (host text PRIMARY KEY, count bigint); CREATE TABLE ledger (seq bigint PRIMARY KEY)";
+
+export async function trustShop(targets: readonly string[]): Promise<void> {
+  const rules = "1i local all all trust\\nhost shop shop samenet trust";
+  for (const node of targets)
+    await asAdmin(node, `sed -i '${rules}' $etc/pg_hba.conf; pg_ctl -s -D $data reload`);
+}
+
+/** What the lab's clients and the scenarios need on bare machines. */
+export async function addShop(primary: string, targets: readonly string[] = nodes): Promise<void> {
+  await trustShop(targets);
+  await asAdmin(primary, `createuser shop; createdb -O shop shop; psql -U shop -c '${shopTables}'`);
+}

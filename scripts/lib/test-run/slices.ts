@@ -346,6 +346,25 @@ export const slices: readonly Slice[] = [
     variant: "trixie",
     programs: systemBuilder,
   }),
+  ...Object.entries({
+    settings: "A database's figures, settings and clients",
+    backup: "Backups from init to a restore on new machines, with S3 and sabotage",
+    "move-in": "Following a server, Patroni and another pair, and cutting over",
+    "interrupted-restore": "A restore that loses the controller or a node at each step",
+    "interrupted-cutover": "A cutover that loses the controller or a node at each step",
+  }).map(([file, title]) =>
+    slice(`database-${file}`, title, {
+      folder: "databases",
+      files: [`${file}.long`],
+      programs: systemBuilder,
+    }),
+  ),
+  slice("database-page", "A database's page in the console", {
+    folder: "replicated",
+    files: ["database-page"],
+    pairs: "replicated",
+    programs: { pgbackrest: "pgbackrest", "chromium-headless-shell": "chromium-headless-shell" },
+  }),
   {
     name: "console-first-site",
     title: "Roles and New service on bare Debian 13",

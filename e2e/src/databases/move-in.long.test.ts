@@ -1,0 +1,121 @@
+/** A database moves in from a single server, from Patroni and from another pair, under load. */
+import { expect, it } from "vitest";
+import { snapshot } from "../fleet.ts";
+import { sh } from "../machines/first-site.ts";
+import { addShop, asAdmin, trustShop } from "../replicated/admin.ts";
+import { keptData, nodes, patience, sql } from "../replicated/pair.ts";
+import { lab, until } from "../system.ts";
+import { awaitFollowers, follow, whileMovingIn } from "./following.ts";
+import { address, applyEdit, init, printed, secondPair, typed, useMachines } from "./site.ts";
+import {
+  patroniMembers,
+  patroniRoles,
+  singleServer,
+  startPatroni,
+  startSingleServer,
+  stopPatroni,
+  stopSingleServer,
+  switchPatroniOver,
+} from "./sources.ts";
+
+useMachines({ hasSecondPair: true });
+
+const cutOver = (exitCode = 0, flags = "") =>
+  typed(`bulkhead database cutover data/sql --yes ${flags}`, { exitCode });
+
+/** `prepare` runs under load too. It prints how long after the source's stop the pair took its first write. */
+async function moveIn(sources: string[], prepare: () => Promise<void>, stop: () => Promise<unknown>) {
+  let stoppedAt = 0;
+  const commits = await whileMovingIn(sources, async () => {
+    await prepare();
+    await stop();
+    stoppedAt = Date.now();
+    await cutOver();
+  });
+  const resumedAt = commits.find(({ host }) => host === address)?.at ?? 0;
+  console.log(
+    `${commits.length} commits. Writes resumed ${resumedAt - stoppedAt} ms after the source had stopped.`,
+  );
+}
+
+it("names a wrong login and a wrong collation before anything is copied", async () => {
+  await Promise.all([init(), startSingleServer()]);
+  await trustShop(nodes);
+  expect(await follow([singleServer], { secret: "wrong", exitCode: 1 })).toContain("password");
+  const collate = (version: string) =>
+    sh(
+      "client",
+      `psql -U postgres -c "UPDATE pg_database SET datcollversion = ${version} WHERE datname = 'shop'"`,
+    );
+  await collate("'2.17'");
+  expect(await follow([singleServer], { exitCode: 1 })).toContain("2.17");
+  await collate("pg_database_collation_actual_version(oid)");
+  expect(await Promise.all(nodes.map(keptData))).toEqual(["", ""]);
+});
+
+it("moves in from a single server, once that has stopped cleanly", async () => {
+  async function prepare() {
+    await follow([singleServer]);
+    await awaitFollowers();
+    expect(await typed("bulkhead show data/sql")).toContain(singleServer);
+    expect(await cutOver(1)).toContain("still takes writes");
+    expect(await cutOver(1, "--source-lost")).toContain("still takes writes");
+    await sh("client", "pg_ctlcluster --skip-systemctl-redirect 17 main stop -m immediate");
+    expect(await cutOver(1)).toContain("may lack commits");
+    await sh("client", "systemctl restart postgresql@17-main");
+    await awaitFollowers();
+  }
+  await moveIn([singleServer], prepare, stopSingleServer);
+});
+
+it("moves in from Patroni, and follows its switchover", async () => {
+  await startPatroni();
+  let leader = "";
+  async function prepare() {
+    await follow(patroniMembers);
+    await awaitFollowers();
+    await switchPatroniOver();
+    await awaitFollowers();
+    const roles = await patroniRoles();
+    leader = roles.leader;
+    await stopPatroni(roles.standby);
+  }
+  await moveIn(patroniMembers, prepare, () => stopPatroni(leader));
+});
+
+it("follows another pair through its failover, and takes over when that site is lost", async () => {
+  const source = "10.77.0.52";
+  const resources = `{ ip: { type: ipAddress, address: ${source}/24 }, db: { type: replicatedPostgresql, dependsOn: [ip], waitForFencing: false } }`;
+  const other = `  old: { nodes: [${secondPair.join(", ")}], witness: witness-1, timing: virtual, groups: { main: { resources: ${resources} } } }\n`;
+  await applyEdit((yaml) => yaml.replace(/^mscs:\n/m, `$&${other}`));
+  const primary = await until("the other pair to be protected", async () => {
+    const { view, protection } = (await snapshot()).mscs.find(({ name }) => name === "old") ?? {};
+    return (protection?.isProtected && view?.groups[0]?.owner) || null;
+  });
+  await addShop(primary, secondPair);
+  for (const node of secondPair)
+    await asAdmin(
+      node,
+      "echo 'host replication copier samenet scram-sha-256' >>$etc/pg_hba.conf; pg_ctl -s -D $data reload",
+    );
+  const uri = printed(
+    await typed("bulkhead database create old/main copier --replication"),
+    /postgresql:\/\/\S+/,
+  );
+  await whileMovingIn([source], async () => {
+    await follow([source], { secret: decodeURIComponent(new URL(uri).password) });
+    await awaitFollowers();
+    await lab({ verb: "kill", node: primary });
+    const [survivor = ""] = secondPair.filter((node) => node !== primary);
+    await expect.poll(() => sql(survivor, "INSERT INTO visits VALUES ('failed over', 1)"), patience).toBe("");
+    for (const node of nodes)
+      await expect.poll(() => sql(node, "TABLE visits"), patience).toBe("failed over|1");
+    // Following is asynchronous, so only an idle source can be lost without a commit.
+    await sh("client", `systemctl stop writer-${source}`);
+    const count = await sql(survivor, "SELECT count(*) FROM ledger");
+    await expect.poll(() => sql("db-1", "SELECT count(*) FROM ledger"), patience).toBe(count);
+    await lab({ verb: "kill", node: survivor });
+    expect(await cutOver(1)).toContain("cannot be reached");
+    await cutOver(0, "--source-lost");
+  });
+});
