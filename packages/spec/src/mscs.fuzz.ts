@@ -1,6 +1,14 @@
 /** Round trip: for any valid pair, `parseFleet` returns the intent that `formatFleet` was given. */
-import type { Field } from "@bulkhead/core/fleet";
-import { type MscsResource, type ResourceType, resourceTypes } from "@bulkhead/core/mscs";
+import {
+  defaultOf,
+  type Field,
+  fieldErrors,
+  isSameJson,
+  onlyFields,
+  readFields,
+  type Shape,
+} from "@bulkhead/core/fleet";
+import { groupFields, type MscsResource, type ResourceType, resourceTypes } from "@bulkhead/core/mscs";
 import type { MscsIntent } from "@bulkhead/core/plan";
 import fc from "fast-check";
 import { expect, it } from "vitest";
@@ -19,12 +27,40 @@ function settings(field: Field): fc.Arbitrary<Record<string, unknown>> {
   const mayBeNull =
     !field.isRequired && field.fallback === null && !["parameters", "port"].includes(field.kind);
   return (mayBeNull ? fc.option(value) : value).map((given) =>
-    field.later && given === field.fallback ? {} : { [field.name]: given },
+    field.later && isSameJson(given, defaultOf(field, {})) ? {} : { [field.name]: given },
   );
 }
 
-function valueOf(field: Field): fc.Arbitrary<unknown> {
+function objectOf(fields: readonly Field[]): fc.Arbitrary<Record<string, unknown>> {
+  return fc
+    .tuple(...fields.map(settings))
+    .map((given): Record<string, unknown> => Object.assign({}, ...given));
+}
+
+const clientLine = fc
+  .tuple(
+    fc.constantFrom("host", "hostssl"),
+    fc.constantFrom("all", "replication", "app,123"),
+    word,
+    fc.constantFrom("all", "samenet", "10.77.0.0/24", "fd77::/64"),
+    fc.constantFrom("scram-sha-256", "trust", "reject"),
+  )
+  .map((words) => words.join(" "));
+
+/** With values that YAML would read as numbers, booleans or comments. */
+const serverSettings = fc.dictionary(
+  fc.oneof(word, fc.constantFrom("max_connections", "DateStyle", "pg_stat_statements.max")),
+  fc.oneof(fc.string({ maxLength: 12 }), fc.constantFrom("0640", "1.10", "on", "true", "", "%m # [%p] ")),
+  { maxKeys: 3 },
+);
+
+function valueOf(field: Shape & { name?: string }): fc.Arbitrary<unknown> {
+  if (field.name === "clients" && field.item) return fc.array(clientLine, { maxLength: 3 });
+  if (field.name === "settings") return serverSettings.filter((all) => fieldErrors(field, all).length === 0);
+  if (field.item) return fc.array(valueOf(field.item), { minLength: field.length?.[0] ?? 0, maxLength: 3 });
   switch (field.kind) {
+    case "object":
+      return objectOf(field.fields ?? []);
     case "path":
       return path;
     case "port":
@@ -59,15 +95,28 @@ function resource(type: ResourceType): fc.Arbitrary<Omit<MscsResource, "name">> 
       looksAliveS: maybe(86_400),
       isAliveS: type.isAliveLevel === null ? fc.constant(null) : maybe(86_400),
       retryAfterS: maybe(10_000_000),
-      settings: fc.tuple(...type.fields.map(settings)),
+      settings: objectOf(type.fields),
     })
-    .map(({ settings: given, ...common }): Omit<MscsResource, "name"> => {
-      const own: Record<string, unknown> = Object.assign({}, ...given);
-      return { ...common, ...own, type: type.type };
-    });
+    .map(
+      ({ settings: own, ...common }): Omit<MscsResource, "name"> => ({ ...common, ...own, type: type.type }),
+    );
 }
 
-const group: fc.Arbitrary<MscsIntent["groups"][string]> = fc.record({
+const backupFields = onlyFields(groupFields, "backup").flatMap(({ fields }): readonly Field[] => fields);
+const ownTool = ["command", "args", "user"];
+
+/** The backups that Bulkhead takes, which need a machine and a key. */
+const backup = objectOf(
+  backupFields
+    .filter(({ name }) => !ownTool.includes(name))
+    .map((field) =>
+      ["machine", "encryptionKey"].includes(field.name) ? { ...field, isRequired: true } : field,
+    ),
+).map((own) => ({ ...readFields(onlyFields(backupFields, ...ownTool), {}), ...own }));
+
+type Group = MscsIntent["groups"][string];
+
+const plainGroup: fc.Arbitrary<Group> = fc.record({
   preferredOwners: fc.array(word, { maxLength: 2 }),
   failback: fc.record({ allow: fc.boolean(), windowHours: fc.option(fc.tuple(fc.nat(23), fc.nat(23))) }),
   failover: fc.record({ threshold: fc.nat(1000), periodHours: fc.nat(1193) }),
@@ -78,6 +127,11 @@ const group: fc.Arbitrary<MscsIntent["groups"][string]> = fc.record({
     .dictionary(word, fc.oneof(...resourceTypes.map(resource)), { maxKeys: 5 })
     .map((named) => Object.entries(named).map(([name, rest]) => ({ name, ...rest }) as MscsResource)),
 });
+
+const group = fc.oneof(
+  plainGroup,
+  fc.tuple(plainGroup, backup).map(([rest, own]) => ({ ...rest, backup: own }) as Group),
+);
 
 const pair: fc.Arbitrary<MscsIntent> = fc.record({
   nodes: fc.array(word, { maxLength: 3 }),

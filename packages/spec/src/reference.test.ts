@@ -85,6 +85,7 @@ it("docs/reference/fields.md has every field", async () => {
       help,
       "",
       ...rows(fields),
+      ...sections(fields, ["mscs", "NAME", "groups", "NAME", "resources", "NAME"]),
     ]),
   ].join("\n");
   await expect(page).toMatchFileSnapshot("../../../docs/reference/fields.md");
