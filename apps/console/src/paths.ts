@@ -73,6 +73,11 @@ export const groupFormPath = (cluster: string, group: string | null) =>
   `/services/mscs/edit?what=group&cluster=${encodeURIComponent(cluster)}${group === null ? "" : `&group=${encodeURIComponent(group)}`}`;
 export const resourceFormPath = (cluster: string, group: string, resource: string | null) =>
   `/services/mscs/edit?what=resource&cluster=${encodeURIComponent(cluster)}&group=${encodeURIComponent(group)}${resource === null ? "" : `&resource=${encodeURIComponent(resource)}`}`;
+/** The forms for a group's replicated database. */
+export const databaseFormPath = (
+  { cluster, group }: { cluster: string; group: string },
+  what: "settings" | "source" | "backup",
+): string => `/services/mscs/edit?${new URLSearchParams({ what, cluster, group })}`;
 /** The What-if page, optionally for one pair or plan. */
 export const whatIfPath = (about: { cluster: string } | { plan: string } | null = null) =>
   about === null

@@ -30,7 +30,7 @@ export function makeClient() {
         true: httpSubscriptionLink({ url, transformer: superjson }),
         false: splitLink({
           // Asking the agents can take seconds, and would hold up the rest of its batch.
-          condition: ({ path }) => path === "doctor.report" || path === "nodes.usage",
+          condition: ({ path }) => ["doctor.report", "nodes.usage", "databases.get"].includes(path),
           true: httpLink({ url, transformer: superjson }),
           false: httpBatchLink({ url, transformer: superjson }),
         }),

@@ -30,7 +30,15 @@ import { TextLink } from "../text-link.tsx";
 type Plan = Outputs["plans"]["list"][number];
 
 const refreshMs = 5_000;
-const kinds = ["patch-run", "maintenance", "drill", "agent-update", "key-rotation"] as const;
+const kinds = [
+  "patch-run",
+  "maintenance",
+  "drill",
+  "agent-update",
+  "key-rotation",
+  "database",
+  "backup",
+] as const;
 
 interface Change extends Pick<Job, "id" | "kind" | "title" | "by" | "startedAt"> {
   state: string;

@@ -8,12 +8,14 @@ import { useFleet } from "../live/live-provider.tsx";
 import {
   adoptPath,
   auditIntegrityPath,
+  databaseFormPath,
   logsPath,
   mscsPath,
   mscsViewPath,
   nodePath,
   patchPath,
   servicePath,
+  settingsPath,
   wlbsViewPath,
 } from "../paths.ts";
 import { fixBlockedBy } from "./fix-commands.ts";
@@ -52,6 +54,7 @@ export default function FixButtons({ actions }: { actions: readonly FixAction[] 
 function pathOf(action: FixAction): string | null {
   if (action.kind === "show") return paths[action.what](action.name);
   if (action.kind === "unitLog") return logsPath(action.node, action.unit);
+  if (action.kind === "database" && action.verb === "setUp") return databaseFormPath(action, "backup");
   return action.kind === "acceptAuditLog" ? auditIntegrityPath : null;
 }
 
@@ -62,6 +65,7 @@ const paths: Record<keyof typeof fixPages, (name: string) => string> = {
   job: patchPath,
   service: servicePath,
   problems: () => "/incidents",
+  contacts: () => settingsPath("contacts"),
   logs: logsPath,
   maintenance: nodePath,
   adoption: adoptPath,

@@ -94,3 +94,10 @@ test.each<FixAction>([
   // A dialog's title can add the kind of its target, and the node that a group moves to.
   expect(sent?.action.title.replace("host ", "")).toContain(describeAction(action).label);
 });
+
+test("a database's fix is blocked once its service is gone", () => {
+  const backUp = { kind: "database", verb: "backUp", ...sql } as const;
+  const services = [{ cluster: "data", name: "sql" }] as FleetSnapshot["services"];
+  expect(fixBlockedBy(backUp, sampleFleet({ services }))).toBeNull();
+  expect(fixBlockedBy(backUp, sampleFleet({}))).toContain("no longer in the fleet");
+});

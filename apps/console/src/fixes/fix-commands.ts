@@ -16,6 +16,8 @@ import { ruleAction, ruleAllBlockedBy, ruleBlockedBy } from "../wlbs/actions/rul
 
 type Fleet = Pick<FleetSnapshot, "wlbs" | "mscs" | "nodes" | "problems" | "services">;
 
+const targetIsGone = "Its target is no longer in the fleet.";
+
 interface FixCommand {
   blockedBy: string | null;
   build(): PendingCommand;
@@ -38,9 +40,13 @@ export function fixBlockedBy(action: FixAction, fleet: Fleet): string | null {
     return fleet.wlbs.some(({ name, replaces }) => name === action.cluster && replaces)
       ? null
       : `Deploy ${action.cluster} first.`;
+  if (action.kind === "database")
+    return fleet.services.some(({ cluster, name }) => cluster === action.cluster && name === action.group)
+      ? null
+      : targetIsGone;
   if (action.kind !== "host" && action.kind !== "rule" && !isPairAction(action)) return null;
   const found = fixCommand(action, fleet);
-  return found ? (jobBlockedBy(action, fleet) ?? found.blockedBy) : "Its target is no longer in the fleet.";
+  return found ? (jobBlockedBy(action, fleet) ?? found.blockedBy) : targetIsGone;
 }
 
 /** Whether a current problem or service recommends the action. */

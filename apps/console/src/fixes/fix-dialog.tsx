@@ -14,13 +14,13 @@ import { ActionFooter } from "../actions/action-footer.tsx";
 import { ActionForm } from "../actions/action-form.tsx";
 import { disruptive, harmless } from "../actions/effect.ts";
 import { ObstacleContext } from "../actions/obstacle.ts";
-import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
+import { DatabaseDialog } from "../databases/database-dialog.tsx";
 import { DrillDialog } from "../drills/drill-dialog.tsx";
 import { useAddToDraft } from "../fleet-file/use-add-to-draft.ts";
 import { SecretDialog } from "../forms/secrets/secret-dialog.tsx";
-import { JobProgress } from "../jobs/job-progress.tsx";
-import { useJobQuery, useRefreshJobs } from "../jobs/use-job.ts";
+import { JobPanel } from "../jobs/job-panel.tsx";
+import { useRefreshJobs } from "../jobs/use-job.ts";
 import { useFleet } from "../live/live-provider.tsx";
 import { ReplaceDialog } from "../nodes/replace-dialog.tsx";
 import { UpdateDialog } from "../nodes/update-dialog.tsx";
@@ -84,7 +84,13 @@ function DialogOf({ action, onClose }: Props) {
     case "setSecret":
       return <SecretDialog title={label} name={action.name} cluster={action.cluster} onClose={onClose} />;
     case "job":
-      return dialog(<Job id={action.job} />, "Held job");
+      return dialog(<JobPanel id={action.job} />, "Held job");
+    case "database": {
+      const { verb, cluster, group } = action;
+      // Its button opens a page.
+      if (verb === "setUp") return null;
+      return <DatabaseDialog verb={verb} target={{ cluster, group }} onClose={onClose} />;
+    }
     case "finishMaintenance":
       return dialog(<FinishMaintenance action={action} onClose={onClose} />);
     case "testContact":
@@ -98,21 +104,9 @@ function DialogOf({ action, onClose }: Props) {
   }
 }
 
-function Job({ id }: { id: string }) {
-  const { data: job, error } = useJobQuery(id);
-  return job ? (
-    <div className="grid gap-2">
-      <p className="font-medium">{job.title}</p>
-      <JobProgress job={job} />
-    </div>
-  ) : (
-    <ErrorNotice error={error} />
-  );
-}
-
 function FinishMaintenance({ action, onClose }: Props<"finishMaintenance">) {
   const finish = useMutation(useTRPC().patch.finish.mutationOptions({ onSettled: useRefreshJobs() }));
-  if (finish.isSuccess) return <Job id={action.job} />;
+  if (finish.isSuccess) return <JobPanel id={action.job} />;
   return (
     <ActionForm
       lines={[

@@ -1,7 +1,7 @@
 /** Converts between the text in a form field and its value in the fleet file. */
 
 import type { Plain } from "@bulkhead/core/draft/plain-data";
-import type { Shape } from "@bulkhead/core/fleet";
+import { mapValues, type Shape } from "@bulkhead/core/fleet";
 
 /** Converts a scalar from the fleet file to field text. Anything else yields the fallback. */
 export function toFieldText(value: unknown, fallback = ""): string {
@@ -13,6 +13,7 @@ export function toFieldText(value: unknown, fallback = ""): string {
 export function parseFieldText(shape: Shape, text: string): Plain {
   const { kind, item, options = [] } = shape;
   if (item) return itemsOf(shape, text).map((each) => parseFieldText(item, each));
+  if (isServerSettings(shape)) return mapValues(parseParameters(text), unquoted);
   if (kind === "parameters") return parseParameters(text);
   if (kind === "nodes" || kind === "names") return itemsOf(shape, text);
   const list = options.find((option) => option.item);
@@ -47,6 +48,22 @@ export function parseParameters(text: string): Record<string, string> {
 export function parametersText(parameters: Readonly<Record<string, unknown>>): string {
   return Object.entries(parameters)
     .map(([name, value]) => `${name}=${toFieldText(value)}`)
+    .join("\n");
+}
+
+/** PostgreSQL's settings, which are typed as in postgresql.conf. */
+export function isServerSettings(shape: Shape): boolean {
+  return shape.kind === "parameters" && "name" in shape && shape.name === "settings";
+}
+
+function unquoted(text: string): string {
+  return /^'((?:[^']|'')*)'$/.exec(text)?.[1]?.replaceAll("''", "'") ?? text;
+}
+
+export function serverSettingsText(settings: Readonly<Record<string, unknown>>): string {
+  const quoted = (text: string): string => (/^[\w.]+$/.test(text) ? text : `'${text.replaceAll("'", "''")}'`);
+  return Object.entries(settings)
+    .map(([name, value]) => `${name} = ${quoted(toFieldText(value))}`)
     .join("\n");
 }
 

@@ -156,10 +156,12 @@ interface FormTextareaProps<V extends FieldValues> {
   label: string;
   help?: ReactNode;
   validate?: Validator;
+  rows?: number;
 }
 
 /** A multi-line text field. */
-export function FormTextarea<V extends FieldValues>({ name, label, help, validate }: FormTextareaProps<V>) {
+export function FormTextarea<V extends FieldValues>(props: FormTextareaProps<V>) {
+  const { name, label, help, validate, rows = 3 } = props;
   const { register } = useFormContext<V>();
   return (
     <Field label={label} help={help} error={useFieldError(name)}>
@@ -167,7 +169,7 @@ export function FormTextarea<V extends FieldValues>({ name, label, help, validat
         <textarea
           {...register(name, validate ? { validate } : {})}
           {...inputProps}
-          rows={3}
+          rows={rows}
           spellCheck={false}
           className={cn(inputStyles, "h-auto py-2 font-mono text-dense")}
         />

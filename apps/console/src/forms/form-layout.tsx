@@ -36,6 +36,8 @@ interface FormLayoutProps<V extends FieldValues> {
   renames?: Path | null;
   /** May throw an error for the user. */
   toEdit: (values: V) => Edit;
+  /** Runs before the edit is added, which it prevents by resolving with false. */
+  prepare?: () => Promise<boolean>;
   /** The page that follows the form. Default: the draft. */
   next?: (values: V) => string;
   /** Why the form cannot be submitted. */
@@ -51,7 +53,7 @@ export function FormLayout<V extends FieldValues>(props: FormLayoutProps<V>) {
   const { deployedFile } = useOpenedDraft();
   const { add, notices } = useEdits();
   const element = useRef<HTMLFormElement>(null);
-  const { submitCount } = form.formState;
+  const { submitCount, isSubmitting } = form.formState;
   // An invalid field may be in a collapsed section.
   useEffect(() => {
     if (submitCount === 0) return;
@@ -66,7 +68,8 @@ export function FormLayout<V extends FieldValues>(props: FormLayoutProps<V>) {
           label: cluster,
           href: plainAt(deployedFile, tier, cluster) ? placePaths[tier](cluster) : draftPath,
         };
-  const submit = (values: V) => {
+  const submit = async (values: V): Promise<void> => {
+    if (props.prepare && !(await props.prepare())) return;
     const name = toFieldText(values["name"]);
     const rename = renames && name !== renames.at(-1) ? { path: renames, name } : undefined;
     add(() => props.toEdit(values), props.next?.(values), rename);
@@ -84,7 +87,13 @@ export function FormLayout<V extends FieldValues>(props: FormLayoutProps<V>) {
           {notices}
           <div className="grid gap-3 border-t pt-4">
             <div className="flex flex-wrap items-center gap-2">
-              <ActionButton needs="deploy" type="submit" variant="primary" blockedBy={props.blockedBy}>
+              <ActionButton
+                needs="deploy"
+                type="submit"
+                variant="primary"
+                disabled={props.prepare && isSubmitting}
+                blockedBy={props.blockedBy}
+              >
                 Add to draft
               </ActionButton>
               <Link href={back.href} className={buttonVariants({})}>

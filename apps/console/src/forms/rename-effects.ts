@@ -11,6 +11,7 @@ import {
   textAt,
 } from "@bulkhead/core/draft/plain-data";
 import { formatList } from "@bulkhead/core/fleet";
+import { stanzaOf } from "@bulkhead/core/mscs";
 import { disruptive, type Effect, harmless } from "../actions/effect.ts";
 import { kindAt, referencesTo } from "../fleet-file/rename.ts";
 
@@ -84,6 +85,7 @@ export function renameEffects(files: Files, path: Path, name: string): Effect[] 
           "Clients are interrupted: the group stops, and starts under its new name, on either node.",
         ),
         ...restartEffects(files.file, path),
+        ...backupEffects(files.file, path),
         history,
         removal,
         ...references,
@@ -106,6 +108,17 @@ export function renameEffects(files: Files, path: Path, name: string): Effect[] 
         ...references,
       ];
   }
+}
+
+function backupEffects(file: PlainMap, path: Path): Effect[] {
+  const backup = mapAt(file, ...path, "backup");
+  if (!backup["machine"] || backup["stanza"]) return [];
+  const stanza = stanzaOf(path[1] ?? "", { name: path[3] ?? "" });
+  return [
+    disruptive(
+      `Its backups start again. To keep using the present ones, first set their stanza to ${stanza}.`,
+    ),
+  ];
 }
 
 function restartEffects(file: PlainMap, path: Path): Effect[] {

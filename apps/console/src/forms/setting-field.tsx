@@ -1,12 +1,21 @@
 /** Renders any field of the fleet file schema as a form control, including its nested fields. */
 import type { Field } from "@bulkhead/core/fleet";
+import { secretReference } from "@bulkhead/core/secrets";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
+import { useState } from "react";
 import { useFormContext } from "react-hook-form";
-import { hasOneItemPerLine } from "./field-text.ts";
+import { hasOneItemPerLine, isServerSettings } from "./field-text.ts";
 import { FieldRow, FormCheckbox, FormSection, FormSelect, FormText, FormTextarea } from "./fields.tsx";
 import { FieldSecrets } from "./secrets/field-secrets.tsx";
-import { secretSlots } from "./secrets/secret-text.ts";
-import { custom, presetsOf } from "./settings.ts";
+import { isSecretOnly, secretSlotOf } from "./secrets/secret-text.ts";
+import {
+  custom,
+  isOptionalObject,
+  presetsOf,
+  type Settings,
+  toFileValues,
+  toFormValues,
+} from "./settings.ts";
 import { validateField } from "./validators.ts";
 
 interface Place {
@@ -34,13 +43,47 @@ export function MoreSettings({ title, ...props }: Place & { title: string; field
 
 export function SettingField({ field, part = "settings", others = [] }: Place & { field: Field }) {
   const control = <Control field={field} part={part} others={others} />;
-  // The command of a probe or hook is a path, which cannot refer to a secret.
-  const slot = field.kind === "path" ? undefined : secretSlots.find((each) => each === field.name);
+  const slot = secretSlotOf(field);
   if (slot === undefined) return control;
+  const parameter = slot === "value" ? { parameter: field.name } : {};
   return (
-    <FieldSecrets name={`${part}.${field.name}`} label={field.title} slot={slot}>
+    <FieldSecrets name={`${part}.${field.name}`} label={field.title} slot={slot} {...parameter}>
       {control}
     </FieldSecrets>
+  );
+}
+
+/** Its members are shown, and required, only while the box is checked. */
+function OptionalObject({ field, name, help }: { field: Field; name: string; help: string }) {
+  const { fields = [] } = field;
+  const { getValues, setValue, clearErrors } = useFormContext();
+  const current = (): Settings => structuredClone(getValues(name) as Settings);
+  /** What to show when the box is checked again. Null while it is checked. */
+  const [hidden, setHidden] = useState<Settings | null>(() =>
+    Object.values(toFileValues(fields, current())).some((value) => value !== undefined) ? null : current(),
+  );
+  const toggle = (): void => {
+    setHidden(hidden ? null : current());
+    setValue(name, hidden ?? toFormValues(fields, {}));
+    clearErrors(name);
+  };
+  return (
+    <div className="grid gap-4">
+      <div className="grid gap-1">
+        <label className="flex items-center gap-2 text-dense font-medium">
+          <input type="checkbox" checked={!hidden} onChange={toggle} className="size-4 accent-ink" />
+          {field.title}
+        </label>
+        <p className="text-dense text-muted">{help}</p>
+      </div>
+      {hidden ? null : (
+        <fieldset aria-label={field.title} className="min-w-0 border-l-2 border-line-strong pl-4">
+          <FieldRow>
+            <SettingFields fields={fields} part={name} />
+          </FieldRow>
+        </fieldset>
+      )}
+    </div>
   );
 }
 
@@ -71,6 +114,11 @@ function Control({ field, part, others = [] }: Place & { field: Field }) {
     );
   if (hasOneItemPerLine(field))
     return <FormTextarea name={name} label={label} help={`${help} One per line.`} validate={validate} />;
+  if (isServerSettings(field)) {
+    const hint = `${help} One per line, as in postgresql.conf: max_connections = 200`;
+    return <FormTextarea name={name} label={label} help={hint} validate={validate} rows={6} />;
+  }
+  if (isOptionalObject(field)) return <OptionalObject field={field} name={name} help={help} />;
   switch (field.kind) {
     case "object":
       return (
@@ -114,7 +162,7 @@ function Control({ field, part, others = [] }: Place & { field: Field }) {
           mono
           inputMode={field.kind === "number" || field.kind === "port" ? "numeric" : undefined}
           validate={validate}
-          placeholder={field.empty?.replaceAll("`", "")}
+          placeholder={isSecretOnly(field) ? secretReference("NAME") : field.empty?.replaceAll("`", "")}
           list={field.name === "agent" ? "ocf-agents" : undefined}
         />
       );

@@ -2,7 +2,14 @@
 
 import { mapAt, type Plain, type PlainMap, unlessEmpty } from "@bulkhead/core/draft/plain-data";
 import { type Field, isRecord, type Shape, writtenDefault } from "@bulkhead/core/fleet";
-import { hasOneItemPerLine, parametersText, parseFieldText, toFieldText } from "./field-text.ts";
+import {
+  hasOneItemPerLine,
+  isServerSettings,
+  parametersText,
+  parseFieldText,
+  serverSettingsText,
+  toFieldText,
+} from "./field-text.ts";
 
 /** Values by field name: a boolean, the typed text, or the settings of a nested object. */
 export type Settings = Record<string, string | boolean | object>;
@@ -17,6 +24,11 @@ export function presetsOf({
   const choices = options.find((option) => option.choices)?.choices;
   const fields = options.find((option) => option.fields)?.fields;
   return choices && fields ? { choices, fields } : null;
+}
+
+/** True for an object that can be left out as a whole, but otherwise has required members. */
+export function isOptionalObject({ fields = [], isRequired, fallback }: Field): boolean {
+  return !isRequired && fallback === null && fields.some((member) => member.isRequired);
 }
 
 export function toFormValues(fields: readonly Field[], file: PlainMap): Settings {
@@ -34,6 +46,7 @@ function toFormValue(field: Field, fileValue: Plain | undefined): Settings[strin
   if (presets) return { ...toFormValues(presets.fields, mapAt(value)), choice: toFieldText(value, custom) };
   if (field.fields) return toFormValues(field.fields, mapAt(value));
   if (field.kind === "flag") return value === true;
+  if (isServerSettings(field)) return serverSettingsText(mapAt(value));
   if (field.kind === "parameters") return parametersText(mapAt(value));
   if (!Array.isArray(value)) return toFieldText(value);
   return value.map((item) => toFieldText(item)).join(hasOneItemPerLine(field) ? "\n" : ", ");

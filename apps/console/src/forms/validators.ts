@@ -13,7 +13,8 @@ import {
   sentence,
   writtenDefault,
 } from "@bulkhead/core/fleet";
-import { itemsOf, parseFieldText, splitLines } from "./field-text.ts";
+import { hasOneItemPerLine, isServerSettings, itemsOf, parseFieldText, splitLines } from "./field-text.ts";
+import { isSecretOnly } from "./secrets/secret-text.ts";
 
 export type ValidationResult = true | string;
 
@@ -42,15 +43,29 @@ export function validateSubnet(text: string): ValidationResult {
 
 /** Validates lines of NAME=VALUE. */
 export function validateParameters(text: string): ValidationResult {
-  const invalid = splitLines(text).find((line) => !/^[A-Za-z_][A-Za-z0-9_.-]{0,63}=/.test(line));
+  const invalid = splitLines(text).find((line) => !/^[A-Za-z_][A-Za-z0-9_.-]{0,63}[ \t]*=/.test(line));
   return invalid === undefined ? true : `Enter one NAME=VALUE per line. Invalid line: ${invalid}`;
+}
+
+/** Finds the mistakes that are lost when the lines become a map. */
+function validateServerSettings(text: string): ValidationResult {
+  const result = validateParameters(text);
+  if (result !== true) return result;
+  const lines = splitLines(text);
+  const names = lines.map((line) => line.split("=")[0]?.trim());
+  const repeated = names.find((name, index) => names.indexOf(name) < index);
+  if (repeated !== undefined) return `${repeated} is set twice. Keep one of them.`;
+  const commented = lines.find((line) => line.replace(/'(?:[^']|'')*'/, "").includes("#"));
+  return commented === undefined || `Remove the comment, or put the value in single quotes: ${commented}`;
 }
 
 /** Validates a field against the fleet file schema. */
 export function validateField(field: Field, text: string): ValidationResult {
   const value = text.trim();
-  if (value === "") return field.isRequired ? `Enter the ${inSentence(field.title)}.` : true;
-  return validateValue(field, value);
+  if (value === "" && !field.isRequired) return true;
+  if (isSecretOnly(field))
+    return validateValue(field, value) === true || "Click Use a secret. The fleet file has only its name.";
+  return value === "" ? `Enter the ${inSentence(field.title)}.` : validateValue(field, value);
 }
 
 /** Runs the schema's checks that involve several fields of an object, such as a probe's timeout and period. */
@@ -70,7 +85,10 @@ export function validateObject(shape: Shape, written: Plain | undefined): Valida
 
 function firstError(shape: Shape, written: unknown): ValidationResult {
   const [error] = fieldErrors(shape, written);
-  return error ? `${sentence(error.message)} ${error.cure ?? ""}`.trim() : true;
+  if (!error) return true;
+  const [index] = error.path ?? [];
+  const line = hasOneItemPerLine(shape) && typeof index === "number" ? `Line ${index + 1}: ` : "";
+  return `${sentence(`${line}${error.message}`)} ${error.cure ?? ""}`.trim();
 }
 
 function validateValue(shape: Shape, value: string): ValidationResult {
@@ -81,6 +99,8 @@ function validateValue(shape: Shape, value: string): ValidationResult {
 function validateType(shape: Shape, value: string): ValidationResult {
   const { item, pattern, options = [] } = shape;
   if (pattern && !new RegExp(pattern.source).test(value)) return sentence(pattern.says);
+  const most = shape.length?.[1] ?? Number.POSITIVE_INFINITY;
+  if (item && itemsOf(shape, value).length > most) return `Enter at most ${most}.`;
   if (item)
     return (
       itemsOf(shape, value)
@@ -104,7 +124,7 @@ function validateType(shape: Shape, value: string): ValidationResult {
     case "number":
       return validateNumber(value, shape.range ?? [0, Number.MAX_SAFE_INTEGER]);
     case "parameters":
-      return validateParameters(value);
+      return isServerSettings(shape) ? validateServerSettings(value) : validateParameters(value);
     default:
       return true;
   }

@@ -32,6 +32,10 @@ const labels: Record<Job["steps"][number]["state"], { role: StateRole; word: str
 
 const waiting = { role: "off", word: "Waiting" } as const;
 
+/** "Cancel database" would not say what is canceled. */
+const nameOf = (kind: Job["kind"]): string =>
+  kind === "database" || kind === "backup" ? "job" : kind.replace("-", " ");
+
 interface JobProgressProps {
   job: Job;
   /** More content at the end of a step's row. */
@@ -114,7 +118,7 @@ function HeldNotice({ job }: { job: Job }) {
           blockedBy={outsideRole(job)}
           onClick={() => resume.mutate({ id })}
         >
-          Resume {kind.replace("-", " ")}
+          Resume {nameOf(kind)}
         </ActionButton>
       </div>
     </>
@@ -126,7 +130,7 @@ function CancelButton({ job: { id, kind, cancel, isHeld } }: { job: Job }) {
   const close = () => setOpen(false);
   const mutation = useMutation(useTRPC().jobs.cancel.mutationOptions({ onSuccess: close }));
   if (!cancel) return null;
-  const name = kind.replace("-", " ");
+  const name = nameOf(kind);
   return (
     <>
       <ActionButton

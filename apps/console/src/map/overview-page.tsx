@@ -5,6 +5,7 @@ import { clsx } from "clsx";
 import { ActionLink } from "../actions/action-link.tsx";
 import { PlaceProblems } from "../alerts/place-problems.tsx";
 import { RefusalCard } from "../api/refusal-card.tsx";
+import { RemainingSteps } from "../doctor/remaining-steps.tsx";
 import { RecentIncidents } from "../incidents/recent-incidents.tsx";
 import { useLive } from "../live/live-provider.tsx";
 import { newServicePath } from "../paths.ts";
@@ -41,6 +42,7 @@ export function OverviewPage() {
           ) : (
             <ServiceList services={fleet.services} isStale={link === "broken"} />
           )}
+          {isEmpty ? null : <RemainingSteps fleet={fleet} />}
           <RecentIncidents />
         </div>
         <FleetMap fleet={fleet} />

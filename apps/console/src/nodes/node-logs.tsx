@@ -37,7 +37,10 @@ export function NodeLogs({ node }: { node: NodeDetails }) {
 }
 
 function LogViewer({ node: { name, units } }: { node: NodeDetails }) {
-  const [unit, setUnit] = useState(useSearchParams().get("unit"));
+  const [wanted, setUnit] = useState(useSearchParams().get("unit"));
+  // An older agent cannot read PostgreSQL's log, so its node doesn't list it.
+  const isUnreadable = wanted !== null && wanted.startsWith("postgresql:") && !units.includes(wanted);
+  const unit = isUnreadable ? null : wanted;
   const [search, setSearch] = useState("");
   /** Null shows the newest lines. */
   const [until, setUntil] = useState<number | null>(null);
@@ -84,6 +87,9 @@ function LogViewer({ node: { name, units } }: { node: NodeDetails }) {
           </Button>
         </div>
       </div>
+      {isUnreadable ? (
+        <Notice role="off" title={`To read PostgreSQL's log here, update the agent on ${name}`} />
+      ) : null}
       <ErrorNotice error={error} />
       {isPending ? <LoadingSkeleton label="Loading logs" /> : null}
       {lines ? <Lines key={`${unit} ${until}`} name={name} lines={lines} /> : null}

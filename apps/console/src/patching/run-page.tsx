@@ -1,4 +1,4 @@
-/** One patch run or maintenance: each machine's progress and output, and the controls. */
+/** A job's page. A patch run or maintenance also has each machine's output, and the controls. */
 import { patchRunCondition } from "@bulkhead/api/conditions";
 import { zonedTime } from "@bulkhead/core/patching/request";
 import { Button } from "@bulkhead/ui/button.tsx";
@@ -28,7 +28,7 @@ export function RunPage({ id }: { id: string }) {
   );
   if (!job)
     return (
-      <Page title="Patch run" breadcrumb={breadcrumb}>
+      <Page title="Job" breadcrumb={breadcrumb}>
         {error ? <ErrorNotice error={error} /> : <LoadingSkeleton />}
       </Page>
     );

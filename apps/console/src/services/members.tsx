@@ -6,6 +6,7 @@ import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Section } from "@bulkhead/ui/page.tsx";
 import { ActionButton } from "../actions/action-button.tsx";
 import { ActionLink } from "../actions/action-link.tsx";
+import { logNameOf } from "../databases/database-model.ts";
 import { NodeLink } from "../node-link.tsx";
 import { logsPath } from "../paths.ts";
 import { MachineState } from "../states/machine-state.tsx";
@@ -16,6 +17,7 @@ type Member = Service["nodes"][number];
 
 export function Members({ fleet, service, onCommand }: ServiceProps) {
   const cluster = fleet.wlbs.find(({ name }) => name === service.cluster);
+  const pair = fleet.mscs.find(({ name }) => name === service.cluster);
   const rule = cluster?.rules.find(({ name }) => name === service.name);
   const roleOf = ({ share, health }: Member): string => {
     if (share === 0) return health === "works" ? "Failover target" : "Takes no clients";
@@ -36,7 +38,7 @@ export function Members({ fleet, service, onCommand }: ServiceProps) {
           </ActionButton>
         ) : null}
         {rule ? <RestartButton service={service} host={node} /> : null}
-        <ActionLink needs="operate" size="sm" href={logsPath(node, service.units?.[0])}>
+        <ActionLink needs="operate" size="sm" href={logsPath(node, logNameOf(pair, service))}>
           Logs
         </ActionLink>
       </span>

@@ -2,9 +2,11 @@
 
 import { type FleetSnapshot } from "@bulkhead/api";
 import { type Service } from "@bulkhead/core/services";
+import { RotateCw } from "lucide-react";
 import { useContext } from "react";
 import { ActionButton } from "../actions/action-button.tsx";
 import { ActionLink } from "../actions/action-link.tsx";
+import { databaseOf, logNameOf } from "../databases/database-model.ts";
 import { OpenFixContext } from "../how-to-fix.tsx";
 import { CommandButton } from "../mscs/actions/command-controls.tsx";
 import { type PairAction } from "../mscs/actions/pair-action.ts";
@@ -18,7 +20,8 @@ export interface ServiceProps {
 }
 
 export function ServiceCommands({ fleet, service, onCommand }: ServiceProps) {
-  const { cluster, name, nodes, units } = service;
+  const { cluster, name, nodes } = service;
+  const openFix = useContext(OpenFixContext);
   const pair = fleet.mscs.find((each) => each.name === cluster);
   const onAction = (action: PairAction) => onCommand({ tier: "mscs", action });
   const group = pair && { cluster: pair, onAction, object: { kind: "group", name } as const };
@@ -27,8 +30,19 @@ export function ServiceCommands({ fleet, service, onCommand }: ServiceProps) {
   return (
     <>
       {group ? <CommandButton {...group} verb="move" /> : null}
-      {group ? <CommandButton {...group} verb="restart" /> : <RestartButton service={service} host={null} />}
-      <ActionLink needs="operate" href={logsPath(main?.node ?? "", units?.[0])}>
+      {databaseOf(pair, name) ? (
+        <ActionButton
+          needs="operate"
+          onClick={() => openFix({ kind: "database", verb: "restart", cluster, group: name })}
+        >
+          <RotateCw aria-hidden /> Restart
+        </ActionButton>
+      ) : group ? (
+        <CommandButton {...group} verb="restart" />
+      ) : (
+        <RestartButton service={service} host={null} />
+      )}
+      <ActionLink needs="operate" href={logsPath(main?.node ?? "", logNameOf(pair, service))}>
         Logs
       </ActionLink>
       <ActionLink needs="see" href={pair ? mscsPath(cluster) : wlbsViewPath(cluster, "rules", name)}>

@@ -17,10 +17,12 @@ import { rootCauses } from "../alerts/root-causes.ts";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { HostCharts, UsageCharts } from "../charts/host-charts.tsx";
 import { RangeTabs, useRange } from "../charts/range-tabs.tsx";
+import { DatabaseCharts } from "../databases/database-charts.tsx";
+import { databaseOf } from "../databases/database-model.ts";
+import { DatabaseSections } from "../databases/database-sections.tsx";
 import { HowToFix } from "../how-to-fix.tsx";
 import { useLive } from "../live/live-provider.tsx";
 import { MissingPage, servicesLink } from "../missing-page.tsx";
-import { ReplicationSummary } from "../mscs/groups/replication-summary.tsx";
 import { drillPath, readinessPath, servicePath } from "../paths.ts";
 import { type PendingCommand } from "../search/entry.ts";
 import { PendingCommandDialog } from "../search/pending-command-dialog.tsx";
@@ -66,8 +68,8 @@ export function ServicePage({ id }: { id: string }) {
       <PlaceProblems problems={problems} />
       {isStated || isOffered ? null : <HowToFix of={origin} />}
       <SummaryList items={facts(fleet, service).filter(({ value }) => value)} />
+      {pair && databaseOf(pair, service.name) ? <DatabaseSections pair={pair} service={service} /> : null}
       <Members {...props} />
-      {pair ? <ReplicationSummary cluster={pair} group={service.name} /> : null}
       <RangeTabs path={servicePath(id)} />
       <History fleet={fleet} service={service} />
       <OutsideChecks service={service} now={fleet.at} />
@@ -130,6 +132,8 @@ function History({ fleet, service }: { fleet: FleetSnapshot; service: Service })
   if (error) return <ErrorNotice error={error} />;
   if (!data) return <LoadingSkeleton />;
   const { range, metrics, markers } = data;
+  const markerTimes = markers.map(({ at }) => at).filter((at) => at >= range.from);
+  const pair = fleet.mscs.find(({ name }) => name === service.cluster);
   const states = untilNow(data.states, service, isPlaceholderData ? 0 : now - dataUpdatedAt);
   return (
     <>
@@ -144,8 +148,11 @@ function History({ fleet, service }: { fleet: FleetSnapshot; service: Service })
           history={metrics}
           metrics={["connections", "bytesPerS", "share"]}
           range={range}
-          markers={markers.map(({ at }) => at).filter((at) => at >= range.from)}
+          markers={markerTimes}
         />
+      ) : null}
+      {databaseOf(pair, service.name) ? (
+        <DatabaseCharts service={service} now={fleet.at} markers={markerTimes} />
       ) : null}
       <UsageCharts name={service.id} metrics={["lagBytes", "disk", "cpu"]} now={fleet.at} />
       <EventTable periods={states.periods} markers={markers} />

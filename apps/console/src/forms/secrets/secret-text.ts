@@ -1,22 +1,35 @@
 /** Where a secret is used, and how a reference to it is written into a form field. */
 import type { SecretView } from "@bulkhead/api";
 import { entriesAt, mapAt, type PlainMap } from "@bulkhead/core/draft/plain-data";
-import { formatList, isSameName, mask } from "@bulkhead/core/fleet";
+import { type Field, formatList, isSameName, mask } from "@bulkhead/core/fleet";
+import { secretOnly } from "@bulkhead/core/mscs";
 import { literalsIn, maskLiterals, secretReference, secretsUsedBy } from "@bulkhead/core/secrets";
 import { parametersText, parseParameters, splitLines } from "../field-text.ts";
 
 /** The fields that can refer to a secret: NAME=VALUE lines, one argument per line, or a command line. */
-export const secretSlots = ["parameters", "args", "command"] as const;
-export type SecretSlot = (typeof secretSlots)[number];
+const namedSlots = ["parameters", "args", "command"] as const;
+/** `value` is a field that has nothing but the reference. */
+export type SecretSlot = (typeof namedSlots)[number] | "value";
+
+export function isSecretOnly({ pattern }: Field): boolean {
+  return pattern?.source === secretOnly.pattern.source;
+}
+
+export function secretSlotOf(field: Field): SecretSlot | undefined {
+  if (isSecretOnly(field)) return "value";
+  // The command of a probe or hook is a path, which cannot refer to a secret.
+  return field.kind === "path" ? undefined : namedSlots.find((each) => each === field.name);
+}
 
 /** For example "fencing" and "sql/db". */
 export function placesUsing(file: PlainMap, cluster: string, name: string): string[] {
   const places: [string, PlainMap][] = [
     ["fencing", { fencing: mapAt(file, "mscs", cluster, "fencing") }],
     ...entriesAt(file, "wlbs", cluster, "rules"),
-    ...entriesAt(file, "mscs", cluster, "groups").flatMap(([group, values]) =>
-      entriesAt(values, "resources").map(([key, part]): [string, PlainMap] => [`${group}/${key}`, part]),
-    ),
+    ...entriesAt(file, "mscs", cluster, "groups").flatMap(([group, values]): [string, PlainMap][] => [
+      ...entriesAt(values, "resources").map(([key, part]): [string, PlainMap] => [`${group}/${key}`, part]),
+      [`backups of ${group}`, { backup: mapAt(values, "backup") }],
+    ]),
   ];
   return places.filter(([, part]) => secretsUsedBy(part).includes(name)).map(([place]) => place);
 }
@@ -55,12 +68,14 @@ function literalRange(slot: "args" | "command", text: string): [start: number, e
 }
 
 export function hasLiteral(slot: SecretSlot, text: string): boolean {
+  if (slot === "value") return false;
   return slot === "parameters" ? literalParameter(text) !== undefined : literalRange(slot, text) !== null;
 }
 
 /** Sets the parameter. In a command line or its arguments, it replaces a password, or else is appended. */
 export function withSecret(slot: SecretSlot, text: string, use: { name: string; parameter: string }): string {
   const reference = secretReference(use.name);
+  if (slot === "value") return reference;
   if (slot === "parameters") {
     // A line that is still being typed must not be rewritten.
     const lines = splitLines(text);

@@ -138,8 +138,8 @@ interface SettingsSectionProps {
 /** The raw parameters come last, below the fields generated from the agent's metadata that edit them. */
 function SettingsSection({ cluster, type, others }: SettingsSectionProps) {
   const { fields } = resourceType(type);
-  const first = fields.filter(({ kind }) => kind !== "parameters");
-  const last = fields.filter(({ kind }) => kind === "parameters");
+  const first = fields.filter(({ name }) => name !== "parameters");
+  const last = fields.filter(({ name }) => name === "parameters");
   return (
     <FormSection title="Settings">
       {first.map((field) => (

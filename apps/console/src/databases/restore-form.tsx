@@ -1,0 +1,105 @@
+/** Restores a database to a point in time, after showing what will be lost. */
+import type { RestorePlan } from "@bulkhead/api";
+import { serviceId, shellWord } from "@bulkhead/core/fleet";
+import { bytes } from "@bulkhead/core/format";
+import { zonedTime } from "@bulkhead/core/patching/request";
+import { ChoiceField, TextField } from "@bulkhead/ui/field.tsx";
+import { SummaryList } from "@bulkhead/ui/page.tsx";
+import { useMutation } from "@tanstack/react-query";
+import { type FormEvent, type ReactNode, useState } from "react";
+import { ActionForm } from "../actions/action-form.tsx";
+import { disruptive } from "../actions/effect.ts";
+import { FormFooter } from "../actions/form-footer.tsx";
+import { useTRPC } from "../api/trpc.ts";
+import { useRefreshJobs } from "../jobs/use-job.ts";
+import { type DatabaseFormProps, StartedJob } from "./job-form.tsx";
+
+export function RestoreForm(props: DatabaseFormProps): ReactNode {
+  const { target, onClose } = props;
+  const [isLatest, setLatest] = useState(false);
+  const [time, setTime] = useState("");
+  const plan = useMutation(useTRPC().databases.planRestore.mutationOptions());
+  // The time that was planned, because the field can change while the plan loads.
+  if (plan.data)
+    return <Confirmation {...props} plan={plan.data} at={plan.variables.at ?? null} onBack={plan.reset} />;
+  const at = isLatest ? null : new Date(time).getTime();
+  const blockedBy = Number.isNaN(at) ? "Enter the date and time." : null;
+  const submit = (event: FormEvent): void => {
+    event.preventDefault();
+    if (blockedBy === null && !plan.isPending) plan.mutate({ ...target, at });
+  };
+  const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  return (
+    <form className="grid gap-4" onSubmit={submit}>
+      <ChoiceField
+        label="Restore to"
+        value={isLatest ? "latest" : "time"}
+        onChange={(event) => setLatest(event.target.value === "latest")}
+      >
+        <option value="time">a point in time</option>
+        <option value="latest">the end of the archive</option>
+      </ChoiceField>
+      {isLatest ? null : (
+        <TextField
+          label="Date and time"
+          help={`In your time zone, ${zone}. Choose a moment just before the mistake.`}
+          type="datetime-local"
+          step={1}
+          value={time}
+          onChange={(event) => setTime(event.target.value)}
+        />
+      )}
+      <FormFooter
+        command={plan}
+        needs="deploy"
+        label="Show what will be lost"
+        blockedBy={blockedBy}
+        onClose={onClose}
+      />
+    </form>
+  );
+}
+
+interface ConfirmationProps extends DatabaseFormProps {
+  plan: RestorePlan;
+  /** Null for the end of the archive. */
+  at: number | null;
+  onBack: () => void;
+}
+
+function Confirmation({ plan, at, onBack, ...props }: ConfirmationProps): ReactNode {
+  const { target } = props;
+  const id = serviceId(target.cluster, target.group);
+  const start = useMutation(useTRPC().databases.restore.mutationOptions({ onSettled: useRefreshJobs() }));
+  if (start.data) return <StartedJob id={start.data.id} {...props} />;
+  const time = at === null ? null : new Date(at).toISOString().replace(".000", "");
+  return (
+    <ActionForm
+      lines={[
+        disruptive(
+          `${id} is restored to ${time?.replace("T", " ").replace("Z", " UTC") ?? "the end of its archive"}.`,
+        ),
+      ]}
+      typed={id}
+      shell={`bulkhead database restore ${shellWord(id)} --to ${shellWord(time ?? "latest")}`}
+      button="Restore"
+      closeButton="Back"
+      waiting="Starting"
+      command={start}
+      onSend={() => start.mutate({ ...target, at, confirm: id })}
+      onClose={onBack}
+    >
+      <ul aria-label="Consequences" className="grid list-disc gap-1 pl-6.5 wrap-anywhere">
+        {plan.consequences.map((text) => (
+          <li key={text}>{text}</li>
+        ))}
+      </ul>
+      <SummaryList
+        items={[
+          { term: "Starts from the backup of", value: zonedTime(plan.backupAt) },
+          { term: "Size", value: bytes(plan.bytes) },
+        ]}
+      />
+    </ActionForm>
+  );
+}
