@@ -38,6 +38,7 @@ const databaseSteps = {
   testRestore: ["database test-restore", "Test the backup of %", "operate"],
   restart: ["restart", "Restart %", "operate"],
   follow: ["database follow", "Copy the source of % again", "deploy"],
+  cutOver: ["database cutover", "Cut % over", "deploy"],
 } as const;
 
 /** The command, the label and the permission of each page. `%` is its name. */

@@ -31,7 +31,7 @@ export const say = defineMessages({
   following: ({ pair, seen }: SeenGroup, followers: readonly InstanceView[]) =>
     explain(
       `it takes no writes, because it follows its source: ${formatList(followers.map(followerText))}`,
-      `To make it the primary, stop the source, and run bulkhead database cutover ${serviceId(pair, seen.name)}.`,
+      fixWith`When you have stopped the source, ${{ kind: "database", verb: "cutOver", cluster: pair, group: seen.name }}.`,
     ),
   maintenance: (cluster: string) =>
     explain(
