@@ -7,15 +7,15 @@ const intent = (backup?: object): Intent =>
 const deployed = { machine: "witness-1", keepDays: 14 };
 
 it.each([
-  ["set up backups", undefined, deployed, 1],
-  ["choose the machine", deployed, { machine: "spare-1" }, 1],
-  ["choose the directory", deployed, { ...deployed, directory: "/srv" }, 1],
-  ["choose the stanza", deployed, { ...deployed, stanza: "mail-post" }, 1],
-  ["choose a bucket", deployed, { ...deployed, s3: { bucket: "other" } }, 1],
-  ["change the retention", deployed, { ...deployed, keepDays: 30 }, 0],
-  ["stop the backups", deployed, undefined, 0],
-  ["name the stanza of their own tool", undefined, { stanza: "sql" }, 0],
-])("a limited admin who wants to %s", (_, before, after, refusals) => {
+  { wish: "set up backups", before: undefined, after: deployed, refusals: 1 },
+  { wish: "choose the machine", before: deployed, after: { machine: "spare-1" }, refusals: 1 },
+  { wish: "choose the directory", before: deployed, after: { ...deployed, directory: "/srv" }, refusals: 1 },
+  { wish: "choose the stanza", before: deployed, after: { ...deployed, stanza: "mail-post" }, refusals: 1 },
+  { wish: "choose a bucket", before: deployed, after: { ...deployed, s3: { bucket: "other" } }, refusals: 1 },
+  { wish: "change the retention", before: deployed, after: { ...deployed, keepDays: 30 }, refusals: 0 },
+  { wish: "stop the backups", before: deployed, after: undefined, refusals: 0 },
+  { wish: "name the stanza of their own tool", before: undefined, after: { stanza: "sql" }, refusals: 0 },
+])("a limited admin who wants to $wish", ({ before, after, refusals }) => {
   expect(foreignBackups(intent(after), intent(before), { clusters: ["data"] } as never)).toHaveLength(
     refusals,
   );

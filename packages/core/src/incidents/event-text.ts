@@ -48,7 +48,6 @@ const phrases = new Map<string, Phrase>(
     "database.cutover": ["cut % over", "started the cutover of"],
     "database.create": ["create a database user in", "created a database user in"],
     "database.restart": ["start a restart of", "started a restart of"],
-    "database.restart-finish": ["finish job", "finished job"],
     "deployment.apply": ["apply plan", "started deployment"],
     "job.cancel": ["cancel job", "canceled job"],
     "job.resume": ["resume held job", "resumed held job"],

@@ -22,7 +22,7 @@ const say = defineMessages({
 export async function askFollowers(sources: Sources, { nodes, target }: Database): Promise<Follower[]> {
   const asking = nodes.map(async (node): Promise<Follower[]> => {
     const request = { ask: "source", ...target } as const;
-    const answer = await askDatabase(sources, node, request, { timeoutMs: sourceTimeoutMs });
+    const answer = await askDatabase(sources, { node, timeoutMs: sourceTimeoutMs }, request);
     return answer.ok ? [{ ...answer.value, node }] : [];
   });
   return (await Promise.all(asking)).flat();

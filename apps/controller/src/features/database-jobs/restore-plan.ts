@@ -35,7 +35,7 @@ export async function planRestore(
   const live = observe(sources, database);
   if (live && followersOf(live.group).length > 0) return objection("following");
   const node = live?.primary ?? nodes[0] ?? "";
-  const answer = await askDatabase(sources, node, { ask: "planRestore", ...target, at }, { timeoutMs });
+  const answer = await askDatabase(sources, { node, timeoutMs }, { ask: "planRestore", ...target, at });
   if (!answer.ok) return objection("not-planned", answer.message);
   const consequences = [
     say("loses", id, at),

@@ -23,5 +23,5 @@ export async function runTask(step: Step, task: DatabaseTask): Promise<Progress>
 export async function stopTask(sources: Sources, row: JobStepRow | undefined): Promise<void> {
   if (!row || (row.state !== "canceled" && !dataOf(row).hasGivenUp)) return;
   const request = { ask: "stopTask", id: taskId(row) } as const;
-  await askDatabase(sources, dataOf(row).node, request, { timeoutMs: cleanUpTimeoutMs });
+  await askDatabase(sources, { node: dataOf(row).node, timeoutMs: cleanUpTimeoutMs }, request);
 }

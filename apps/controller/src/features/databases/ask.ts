@@ -30,10 +30,10 @@ export function isAgentTooOld({ live }: Pick<Base, "live">, node: string): boole
 /** Never rejects. `password` is sealed to the node, whose handler gets it as the argument `password`. */
 export async function askDatabase<Request extends DatabaseRequest>(
   { hub, live, fleetCache }: AskSources,
-  node: string,
+  to: string | { node: string; timeoutMs?: number; password?: string | undefined },
   request: Request,
-  { timeoutMs = 30_000, password }: { timeoutMs?: number; password?: string | undefined } = {},
 ): Promise<Asked<Request["ask"]>> {
+  const { node, timeoutMs = 30_000, password } = typeof to === "string" ? { node: to } : to;
   const inventory = live.get(node)?.inventory;
   if (!hub.isOnline(node) || !inventory)
     return { ok: false, code: "offline", message: `${node} is not connected to the controller.` };

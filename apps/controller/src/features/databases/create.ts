@@ -1,5 +1,5 @@
 /** Creates an application's user and database, or a user for a follower. */
-import { randomBytes } from "node:crypto";
+import { randomBytes, randomUUID } from "node:crypto";
 import type { Actor, CreatedDatabase } from "@bulkhead/api";
 import { type AuditEvent, requestedSuffix } from "@bulkhead/core/audit";
 import { createRefusal, type Refusal, render } from "@bulkhead/core/fleet";
@@ -22,13 +22,14 @@ export async function createDatabase(
 ): Promise<CreatedDatabase | { refusals: Refusal[] }> {
   const { db, clock, runner, readings } = sources;
   const { id, pair, group } = database;
+  const requestId = randomUUID();
   const event = (outcome: AuditEvent["outcome"], detail: object = {}): AuditEvent =>
     eventBy(actor, {
       at: clock.nowMs(),
       action: "database.create",
       object: { kind: "group", name: group.name },
       outcome,
-      detail: { cluster: pair.cluster, name, isForReplication, ...detail },
+      detail: { id: requestId, cluster: pair.cluster, name, isForReplication, ...detail },
     });
   const refusals = (text: Pick<Refusal, "message" | "reason" | "cure">): Refusal[] => [
     createRefusal("B-database-job", objectsOf(database), text),
@@ -42,9 +43,11 @@ export async function createDatabase(
   await db.audit.append({ ...event("done"), action: `database.create${requestedSuffix}` });
   const password = randomBytes(18).toString("hex");
   const request = { ask: "create", ...targetOf(database), name, isForReplication } as const;
-  const answer = await askDatabase(sources, primary, request, { timeoutMs, password });
+  const answer = await askDatabase(sources, { node: primary, timeoutMs, password }, request);
   if (!answer.ok) {
-    const failed = refusals(render(say("not-created", id, name, answer.message, answer.code === "timeout")));
+    const failed = refusals(
+      render(say("not-created", id, name, { why: answer.message, isUnknown: answer.code === "timeout" })),
+    );
     await db.audit.append(event("failed", refusalDetail(failed)));
     return { refusals: failed };
   }

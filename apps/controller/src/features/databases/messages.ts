@@ -1,6 +1,6 @@
 /** The messages about checking, restarting and creating databases. */
 
-import { defineMessages, formatList, type Refusal, withPeriod } from "@bulkhead/core/fleet";
+import { defineMessages, formatList, type Refusal, shellWord, withPeriod } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
 import { cureBy } from "@bulkhead/core/problems";
 import type { LockHolder } from "../jobs/job-kind.ts";
@@ -37,7 +37,7 @@ export const say = defineMessages({
   unverified: (id: string, error: string | null) =>
     `It is unknown whether ${id} has loaded its settings: ${withPeriod(error ?? "no server answers")}`,
   "still-pending": (id: string, names: string[]) =>
-    `${id} still runs with the previous ${names.length === 1 ? "value" : "values"} of ${formatList(names)}. To apply the change, run bulkhead restart ${id}.`,
+    `${id} still runs with the previous ${names.length === 1 ? "value" : "values"} of ${formatList(names)}. To apply the change, run bulkhead restart ${shellWord(id)}.`,
 
   // Refusals.
   unchecked: (id: string, node: string, why: string) => ({
@@ -65,7 +65,7 @@ export const say = defineMessages({
     reason: "It is offline, is following a source, or is not reporting.",
     cure: "Try again once it takes writes.",
   }),
-  "not-created": (id: string, name: string, why: string, isUnknown: boolean) => ({
+  "not-created": (id: string, name: string, { why, isUnknown }: { why: string; isUnknown: boolean }) => ({
     message: isUnknown
       ? `It is unknown whether ${name} was created in ${id}`
       : `${name} was not created in ${id}`,

@@ -32,7 +32,7 @@ async function checkChange(sources: Sources, pair: MscsPolicy, change: DeclaredC
   const answers = await Promise.all(
     pair.nodes.map(async ({ node }) => ({
       node,
-      answer: await askDatabase(sources, node, request, { timeoutMs, password }),
+      answer: await askDatabase(sources, { node, timeoutMs, password }, request),
     })),
   );
   const masked = password ? secretMasker([password]) : (text: string): string => text;

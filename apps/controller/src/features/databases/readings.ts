@@ -91,9 +91,8 @@ export class Readings {
     const entry = this.#entryOf(database);
     const answer = await askDatabase(
       this.#sources,
-      node,
+      { node, timeoutMs },
       { ask: "status", ...targetOf(database) },
-      { timeoutMs },
     );
     const atMs = clock.monotonicMs();
     if (!answer.ok) return void entry.servers.set(node, { ...unread(node, answer.message), atMs });

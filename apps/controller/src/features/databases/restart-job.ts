@@ -90,7 +90,7 @@ export class RestartJob implements JobKind {
       state === "canceled" ? jobMessage("canceled", row.canceledBy) : verbatim(row.steps[0]?.message ?? "");
     const event = systemEvent({
       at: this.#sources.clock.nowMs(),
-      action: "database.restart-finish",
+      action: "database.finish",
       object: { kind: "job", name: row.id },
       outcome: state === "done" ? "done" : "failed",
       detail: { ...jobDetail(row), message: render(message) },

@@ -17,7 +17,7 @@ export async function rebasePlan(
   const { plan, only = [], revertsTo, keepsSecrets } = row.report;
   if (!plan || only.length === 0 || row.hash === fleetCache.applied?.row.hash) return stale;
   const order = { yaml: row.yaml, only, base: row.parentHash, override, revertsTo, keepsSecrets };
-  const next = await createPlan(planner, actor, order);
+  const next = await createPlan(planner, actor, { ...order, isChecked: true });
   if (!next.report.plan) return { refusals: next.report.refusals };
   const ownChanges = ({ changes, policies }: Plan) =>
     changes.filter(({ node }) => {
