@@ -1,5 +1,5 @@
 /** What a fleet file declares for a replicated database, in the form that its nodes apply. */
-import { isSameJson, shellLine } from "../../fleet/index.ts";
+import { isSameJson, shellWord } from "../../fleet/index.ts";
 import { declaredDirectory, stanzaOf } from "../backups/managed.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
 import { restartNeed } from "./setting-names.ts";
@@ -31,10 +31,10 @@ export function declaredDatabases(pair: Pick<MscsPolicy, "cluster" | "groups">):
 
 function archiving(pair: string, group: MscsGroup): Record<string, string> {
   if (!group.backup?.machine) return {};
-  const options = [`--config=${declaredDirectory}/pgbackrest.conf`, `--stanza=${stanzaOf(pair, group)}`];
+  const config = `${declaredDirectory}/pgbackrest.conf`;
   return {
     archive_mode: "on",
-    archive_command: `${shellLine(["pgbackrest", ...options, "archive-push"])} %p`,
+    archive_command: `pgbackrest --config=${shellWord(config)} --stanza=${shellWord(stanzaOf(pair, group))} archive-push %p`,
     // At most this much is lost together with both nodes.
     archive_timeout: "1min",
   };
