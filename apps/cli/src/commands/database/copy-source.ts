@@ -7,7 +7,7 @@ import { Failure, httpStatusOf } from "../../failure.ts";
 import type { Session } from "../../session.ts";
 import { writeLine } from "../../terminal.ts";
 import { resultText, waitForOperation } from "../mscs/wait.ts";
-import { targetOf } from "./find.ts";
+import { type Database, targetOf } from "./find.ts";
 import { watchJob } from "./job.ts";
 
 export async function copySource(session: Session, target: DatabaseTarget): Promise<JobView> {
@@ -15,7 +15,7 @@ export async function copySource(session: Session, target: DatabaseTarget): Prom
 }
 
 /** The controller never replaces a database that takes writes, so this takes it offline first. The admin must have confirmed that. */
-export async function replaceWithSource(session: Session, target: DatabaseTarget): Promise<JobView> {
+export async function replaceWithSource(session: Session, target: Database): Promise<JobView> {
   const api = session.api();
   if (!(await canTakeWrites(api, target))) return await copySource(session, target);
   await command(session, target, "offline");
@@ -29,11 +29,11 @@ export async function replaceWithSource(session: Session, target: DatabaseTarget
   return await watchJob(session, started);
 }
 
-async function canTakeWrites(api: Api, { cluster, group }: DatabaseTarget): Promise<boolean> {
+async function canTakeWrites(api: Api, { cluster, group, resource }: Database): Promise<boolean> {
   const pair = (await api.fleet.snapshot.query()).mscs.find(({ name }) => name === cluster);
   const resources = pair?.view?.groups.find(({ name }) => name === group)?.resources ?? [];
   return resources
-    .filter(({ type }) => type === "replicatedPostgresql")
+    .filter(({ name }) => name === resource)
     .flatMap(({ instances = [] }) => instances)
     .some(({ role, canBePromoted }) => role === "primary" || canBePromoted);
 }

@@ -117,9 +117,12 @@ beforeEach(() => {
     "databases.planRestore": () => ({ backupAt: 0, bytes: 1, consequences: ["Later commits are lost."] }),
     "fleet.snapshot": () => {
       const instances = sent("mscs.command").length > 0 ? [] : [{ role: "primary" }];
-      const resources = [{ name: "db", type: "replicatedPostgresql", owner: "db-2", instances }];
+      const resources = [
+        { name: "db", type: "ocf:bulkhead:replicated-postgresql", owner: "db-2", instances },
+      ];
+      const groups = [{ name: "sql", resources: [{ name: "db", type: "replicatedPostgresql" }] }];
       const nodes = [{ name: "db-1" }, { name: "db-2" }];
-      return { mscs: [{ name: "data", nodes, view: { groups: [{ name: "sql", resources }] } }] };
+      return { mscs: [{ name: "data", nodes, groups, view: { groups: [{ name: "sql", resources }] } }] };
     },
     "mscs.command": ({ order }) => ({ order, state: "done", steps: [], endedAt: null }),
     "nodes.list": () => machines,

@@ -19,15 +19,16 @@ export async function findServerLog(
   const target = resolveName(all, name, nodeKinds).length > 0 ? null : groupNamed(all, name);
   if (target === null) return null;
   const pair = (await session.api().fleet.snapshot.query()).mscs.find((one) => one.name === target.cluster);
-  const group = pair?.view?.groups.find((one) => one.name === target.group);
   const nodes = pair?.nodes.map((node) => node.name) ?? [];
-  const server = group?.resources.find(
-    ({ type }) => type === "postgresql" || type === "replicatedPostgresql",
-  );
-  const node = server?.owner ?? group?.owner ?? nodes[0];
+  const server = pair?.groups
+    .find((one) => one.name === target.group)
+    ?.resources.find(({ type }) => type === "postgresql" || type === "replicatedPostgresql");
+  const seen = pair?.view?.groups.find((one) => one.name === target.group);
+  // A server that doesn't start has no owner, and its log is needed most.
+  const node = seen?.resources.find((one) => one.name === server?.name)?.owner ?? seen?.owner ?? nodes[0];
   if (server === undefined || node === undefined)
     throw new Failure(
-      `${idOf(target)} has no known PostgreSQL server. Name one of its nodes instead: ${nodes.join(", ")}.`,
+      `${idOf(target)} has no PostgreSQL server. Name one of its nodes instead: ${nodes.join(", ")}.`,
       { wantsHint: false },
     );
   if (chosenUnit !== undefined) return { name: node, unit: chosenUnit };
