@@ -76,6 +76,7 @@ const commandsWithoutButton = [
   "patch instead",
   "audit send-to",
   "server backup",
+  "database restore",
 ];
 
 function commandsInProse(text: string): string[] {

@@ -101,6 +101,11 @@ it.each<[Partial<ControllerReadiness>, string]>([
   [{}, ""],
   [{ contacts: [{ name: "duty", state: "fails" }] }, "serious no-alert-contact"],
   [{ lastBackupAt: now - 8 * dayMs }, "warning no-recent-backup"],
+  [{ lastNightlyBackupAt: now }, ""],
+  [{ lastBackupAt: null, lastNightlyBackupAt: now }, "warning backup-on-controller"],
+  [{ lastBackupAt: now - 8 * dayMs, lastNightlyBackupAt: now }, "warning backup-on-controller"],
+  [{ lastBackupAt: null, lastNightlyBackupAt: now - 8 * dayMs }, "warning no-recent-backup"],
+  [{ lastBackupAt: null }, "serious no-recent-backup"],
   [{ database: { sslmode: "require", verifies: "nothing" } }, "serious database-unverified"],
   [{ standbys: [{ url: "b", obstacle: "It is offline." }] }, "warning single-controller"],
 ])("judges a controller with %j", (change, expected) => {

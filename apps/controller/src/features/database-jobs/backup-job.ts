@@ -19,9 +19,6 @@ import { ask, interruptibly, type Progress, type Step, StepRunner, unanswered } 
 import { dataOf, inputOf, stepOf } from "./stored-job.ts";
 import { runTask, stopTask } from "./tasks.ts";
 
-/** The primary waits until the mark is archived. */
-export const markTimeoutMs = 120_000;
-
 const say = defineMessages({
   "no-primary": (id: string) => `${id} has no running primary.`,
   scheduled: (machine: string) => `${machine} takes the daily backups, also while the controller is down.`,
@@ -63,7 +60,7 @@ async function markPosition(step: Step): Promise<Progress> {
   const { sources, database } = step;
   const primary = observe(sources, database)?.primary;
   if (!primary) return noPrimary(database);
-  const answer = await ask(step, primary, { ask: "mark", ...database.target }, markTimeoutMs);
+  const answer = await ask(step, primary, { ask: "mark", ...database.target });
   if (!answer.ok) return unanswered(answer);
   return answer.value.isArchived
     ? { state: "done", message: say("marked", primary), data: { mark: answer.value } }
@@ -122,8 +119,8 @@ export class BackupJob implements JobKind {
     });
   }
 
-  async run(job: Job): Promise<void> {
-    if (await this.#steps.run(job)) return;
+  async run(job: Job, isResumed: boolean): Promise<void> {
+    if (await this.#steps.run(job, isResumed)) return;
     // An installation runs to its end, because stopping it would break the package manager's state.
     for (const action of ["back-up", "test"] as const) await stopTask(this.#sources, stepOf(job.row, action));
   }
@@ -139,6 +136,6 @@ export class BackupJob implements JobKind {
     const database = findDatabase(this.#sources, inputOf(row));
     if (!("missing" in database) && repositoryIdOf(cluster, database.group) === repository)
       await backups.records.update(row.subject, repository, (record) => withBackupOutcome(record, outcome));
-    return conclusion(row, state, resultOf(row, state, outcome), outcome.at);
+    return conclusion(row, state, { message: resultOf(row, state, outcome), at: outcome.at });
   }
 }

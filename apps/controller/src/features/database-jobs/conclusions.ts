@@ -25,12 +25,16 @@ const say = defineMessages({
     `The data of ${id} is unchanged. To try again, run ${again(input, id)}.`,
   "still-offline": ({ cluster, group }: JobInput) =>
     `It is offline. To start it with that data, run ${describeAction({ kind: "group", verb: "online", cluster, group }).command}.`,
-  "half-replaced": (id: string, input: JobInput, suffix: string, isOffline: boolean) =>
+  "half-replaced": (
+    id: string,
+    input: JobInput,
+    { suffix, isOffline }: { suffix: string; isOffline: boolean },
+  ) =>
     `No data was deleted: each node has its previous data in its data directory, or beside it as DATA.old-${suffix}. ${isOffline ? `Keep ${id} offline. ` : ""}Once both nodes are up, run ${again(input, id)} again.`,
   "not-started": (id: string, { cluster, group }: JobInput) =>
     `The data of ${id} is replaced, but it is not running as planned. Fix the cause, and run ${describeAction({ kind: "group", verb: "online", cluster, group }).command}.`,
   "not-promoted": (id: string, input: JobInput) =>
-    `Check with bulkhead status whether ${id} has become writable. If it still follows the source, run ${again(input, id)} again.`,
+    `To see whether ${id} has become writable, run bulkhead status. If it still follows the source, run ${again(input, id)} again.`,
   unprotected: () => "The pair is not protected yet. For the cause and its fix, run bulkhead problems.",
 });
 
@@ -57,13 +61,18 @@ export function replacementResult(row: JobRow, state: FinalState, isOffline: boo
   if (hasBegun(row, "promote")) return paragraph(halt, say("not-promoted", id, input));
   if (hasBegun(row, "online", "follow"))
     return paragraph(halt, say("not-started", id, input), say("kept", suffix));
-  if (hasBegun(row, "set-aside")) return paragraph(halt, say("half-replaced", id, input, suffix, isOffline));
+  if (hasBegun(row, "set-aside"))
+    return paragraph(halt, say("half-replaced", id, input, { suffix, isOffline }));
   return paragraph(halt, say("unchanged", id, input), isOffline && say("still-offline", input));
 }
 
-export function conclusion(row: JobRow, state: FinalState, message: Message, now: number): Conclusion {
+export function conclusion(
+  row: JobRow,
+  state: FinalState,
+  { message, at }: { message: Message; at: number },
+): Conclusion {
   const event = systemEvent({
-    at: now,
+    at,
     action: "database.finish",
     object: { kind: "job", name: row.id },
     outcome: state === "failed" ? "failed" : "done",

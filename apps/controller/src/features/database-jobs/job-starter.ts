@@ -45,7 +45,10 @@ export class JobStarter {
       const planned = decide();
       if ("id" in planned) return planned;
       if ("code" in planned) return await this.refuse(request, planned);
-      const row = jobRow(request.database, planned, request.actor, this.#sources.clock.nowMs());
+      const row = jobRow(request.database, planned, {
+        actor: request.actor,
+        now: this.#sources.clock.nowMs(),
+      });
       const { at, isSourceLost } = planned;
       const detail = { job: row.id, ...(at !== undefined && { at }), ...(isSourceLost && { isSourceLost }) };
       await this.#sources.runner.create(row, this.#event(request, detail));

@@ -12,7 +12,6 @@ import {
   type JobKind,
   type StepStatus,
 } from "../jobs/job-kind.ts";
-import { markTimeoutMs } from "./backup-job.ts";
 import { conclusion, replacementResult } from "./conclusions.ts";
 import { promote } from "./cutover.ts";
 import { type Database, findDatabase, observe, type Sources } from "./database.ts";
@@ -52,7 +51,7 @@ async function archive(step: Step): Promise<Progress> {
   const skipped: Progress = { state: "skipped", message: say("not-archived") };
   const primary = observe(sources, database)?.primary;
   if (!primary || sources.backups.stateOf(database.id) === "foreign") return skipped;
-  const answer = await ask(step, primary, { ask: "mark", ...database.target }, markTimeoutMs);
+  const answer = await ask(step, primary, { ask: "mark", ...database.target });
   return answer.ok && answer.value.isArchived
     ? { state: "done", message: say("archived", primary) }
     : skipped;
@@ -98,8 +97,8 @@ export class ReplacementJob implements JobKind {
     });
   }
 
-  async run(job: Job): Promise<void> {
-    const isComplete = await this.#steps.run(job);
+  async run(job: Job, isResumed: boolean): Promise<void> {
+    const isComplete = await this.#steps.run(job, isResumed);
     const database = findDatabase(this.#sources, inputOf(job.row));
     if (isComplete || "missing" in database || hasBegun(job.row, "set-aside", "promote")) return;
     await stopTask(this.#sources, stepOf(job.row, "prepare"));
@@ -140,7 +139,7 @@ export class ReplacementJob implements JobKind {
       replacementResult(row, state, live?.group.isOrderedOffline ?? hasBegun(row, "offline")),
       staged !== undefined && say("left-staged", staged),
     );
-    return conclusion(row, state, message, clock.nowMs());
+    return conclusion(row, state, { message, at: clock.nowMs() });
   }
 
   /** The data is untouched, so clients need not wait for an admin. */
@@ -163,7 +162,7 @@ export class ReplacementJob implements JobKind {
     this.#staged.set(job, node);
     const isOver = async (): Promise<boolean> => {
       const request = { ask: "task", id: `${job.row.id}.discard`, task } as const;
-      const answer = await askDatabase(this.#sources, node, request, { timeoutMs: cleanUpTimeoutMs });
+      const answer = await askDatabase(this.#sources, { node, timeoutMs: cleanUpTimeoutMs }, request);
       if (answer.ok && answer.value.state === "done") this.#staged.delete(job);
       return !answer.ok || answer.value.state !== "running";
     };

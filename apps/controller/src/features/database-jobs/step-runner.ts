@@ -21,6 +21,7 @@ export interface Step {
   row: JobStepRow;
   database: Database;
   node: string;
+  /** The job was interrupted, in this step or an earlier one. */
   isResumed: boolean;
   /** What the step has last sent since the controller started. */
   sent: { atMs: number; error: Message | null } | null;
@@ -52,9 +53,10 @@ export function ask<Request extends DatabaseRequest>(
   step: Step,
   node: string,
   request: Request,
-  timeoutMs = 30_000,
 ): Promise<Asked<Request["ask"]>> {
-  return interruptibly(step, askDatabase(step.sources, node, request, { timeoutMs }));
+  // For a mark, the primary waits until it is archived.
+  const timeoutMs = request.ask === "mark" ? 120_000 : 30_000;
+  return interruptibly(step, askDatabase(step.sources, { node, timeoutMs }, request));
 }
 
 /** A closed link and a failure on the node have the same code, so only a refusal is final. */
@@ -73,9 +75,9 @@ export class StepRunner {
   }
 
   /** Resolves to false if a step has failed, or the job was canceled. */
-  async run(job: Job): Promise<boolean> {
+  async run(job: Job, isResumed: boolean): Promise<boolean> {
     for (const row of job.row.steps) {
-      await job.runSteps([row], (_, isResumed) => this.#repeat(job, row, isResumed)).catch(ignoreCancel);
+      await job.runSteps([row], () => this.#repeat(job, row, isResumed)).catch(ignoreCancel);
       if (row.state !== "done" && row.state !== "skipped") return false;
     }
     return true;

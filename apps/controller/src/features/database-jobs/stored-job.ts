@@ -98,7 +98,11 @@ export function followSteps({ nodes }: Database): PlannedStep[] {
   return [["offline"], ...nodes.map((node): PlannedStep => ["set-aside", node]), ["follow"]];
 }
 
-export function jobRow(database: Database, planned: PlannedJob, actor: Actor, now: number): JobRow {
+export function jobRow(
+  database: Database,
+  planned: PlannedJob,
+  { actor, now }: { actor: Actor; now: number },
+): JobRow {
   const { id, pair, group, nodes } = database;
   const { title, steps, ...rest } = planned;
   const input: JobInput = {

@@ -19,11 +19,11 @@ const say = defineMessages({
   }),
   "source-writable": (hosts: string[]) => ({
     reason: `The source on ${formatList(hosts)} still takes writes.`,
-    cure: "Stop PostgreSQL there, and keep it from starting again.",
+    cure: "Once you are ready to move its clients, stop PostgreSQL there, and keep it from starting again.",
   }),
   "source-listening": (hosts: string[]) => ({
     reason: `A server still answers on ${formatList(hosts)}, and could become the source's primary.`,
-    cure: `Stop PostgreSQL there. ${lost}`,
+    cure: `If nothing else needs that server, stop PostgreSQL there. ${lost}`,
   }),
   "source-silent": (hosts: string[], best: Follower) => ({
     reason: `${formatList(hosts)} cannot be reached, so the source may still take writes.${best.hasShutdown ? ` ${best.node} has all its WAL up to a clean shutdown.` : ""}`,
@@ -31,7 +31,7 @@ const say = defineMessages({
   }),
   "wal-missing": (best: Follower) => ({
     reason: `${best.node} has not received a clean shutdown of the source, so it may lack commits.${lastCommit(best)}`,
-    cure: `Start the source, wait until the pair has caught up, and stop the source cleanly. ${lost}`,
+    cure: `Start the source. Once the pair has caught up, stop the source cleanly. ${lost}`,
   }),
   "node-missing": (nodes: string[]) => ({
     reason: `${formatList(nodes)} is not following, so the database would have no replica.`,
