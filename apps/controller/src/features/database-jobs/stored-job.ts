@@ -66,7 +66,7 @@ export function suffixOf({ startedAt }: JobRow): string {
   return new Date(startedAt).toISOString().replaceAll(/[-:]|\.\d+/g, "");
 }
 
-export type PlannedStep = readonly [action: Action, node?: string];
+type PlannedStep = readonly [action: Action, node?: string];
 
 export interface PlannedJob extends Omit<JobInput, keyof DatabaseTarget | "actor" | "repository"> {
   title: string;
