@@ -41,11 +41,7 @@ export const timelineName = (id: number, { lastSegment }: StoredBackup): string 
   id === timelineOf(lastSegment) ? "current" : String(id);
 
 function privateOptions(copy: Copy): string[] {
-  return [
-    ...pgBackRestOptions(copy),
-    `--lock-path=${copy.directory}/lock`,
-    `--spool-path=${copy.directory}/spool`,
-  ];
+  return [...pgBackRestOptions(copy), `--lock-path=${copy.directory}/lock`];
 }
 
 /** pgBackRest verifies the checksum of every file. */
@@ -60,6 +56,7 @@ export async function restoreFiles(copy: Copy, backup: StoredBackup, timeline: n
     [
       ...privateOptions(copy),
       `--pg1-path=${data}`,
+      `--spool-path=${directory}/spool`,
       `--set=${backup.label}`,
       `--target-timeline=${timelineName(timeline, backup)}`,
       `--tablespace-map-all=${directory}/tablespaces`,

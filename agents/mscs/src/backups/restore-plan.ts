@@ -12,10 +12,12 @@ const megabyte = 1024 * 1024;
 const spareBytes = 512 * megabyte;
 
 export async function readStanza(stanza: Stanza): Promise<StanzaContent> {
-  const content = await askPgBackRest(stanza, ["--output=json", "info"]).then(contentOfStanza, errorText);
+  const content = await askPgBackRest(stanza, ["--output=json", "info"])
+    .then(contentOfStanza)
+    .catch(errorText);
   if (typeof content === "string")
     throw new Error(
-      `The backup repository cannot be read. Check that it is reachable, and that the encryption key is the one it was created with. pgBackRest reports: ${content.replaceAll(/\s+/g, " ").slice(0, 500)}`,
+      `The backup repository cannot be read. Check that it is reachable, and that the encryption key is the one it was created with. pgBackRest reports: ${content.replaceAll(/[^!-~]+/g, " ").slice(0, 300)}`,
     );
   if (content === null || content.backups.length === 0)
     throw new Error(`The stanza ${stanza.stanza} has no backup. Take one first.`);

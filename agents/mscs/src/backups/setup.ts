@@ -1,4 +1,5 @@
 /** Brings pgBackRest's files and units in line with the repositories in the machine's policy. */
+import type { StatsFs } from "node:fs";
 import { chown, readFile, rename, rm, statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { Repository } from "@bulkhead/core/fleet";
@@ -59,10 +60,13 @@ async function databaseOf(host: Host, { group }: Repository): Promise<Member["da
   const resource = databases.find((one) => one.group.name === group)?.resource.name ?? "";
   // The resource agent reports an unusable installation. Once that is fixed, the archiver runs in the data directory.
   const { data } = await installationOf(host, { group, resource }).catch(() => ({ data: null }));
-  const { blocks, bsize } = await (data === null
-    ? statfs("/var/lib")
-    : statfs(join(data, "pg_wal")).catch(() => statfs(dirname(data))));
+  const { blocks, bsize } = await diskOf(join(data ?? "/var/lib", "pg_wal"));
   return { data: data ?? "/proc/self/cwd", queueBytes: Math.floor((blocks * bsize) / 4) };
+}
+
+/** A node that has not copied the database yet may have no data directory. */
+function diskOf(path: string): Promise<StatsFs> {
+  return path === dirname(path) ? statfs(path) : statfs(path).catch(() => diskOf(dirname(path)));
 }
 
 /** The file has its owner before it has its name, because the archiver can read it at any time. */

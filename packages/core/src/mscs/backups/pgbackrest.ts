@@ -37,8 +37,10 @@ export interface LastBackup {
 }
 
 function stanzaIn(json: string): z.infer<typeof stanzas>[0] {
+  // With a wrong key, pgBackRest quotes what it has decrypted, and doesn't escape it.
+  const escaped = json.replaceAll(/\p{Cc}/gu, " ");
   // A system identifier has 64 bits.
-  return stanzas.parse(JSON.parse(json.replaceAll(/("system-id":\s*)(\d+)/g, '$1"$2"')))[0];
+  return stanzas.parse(JSON.parse(escaped.replaceAll(/("system-id":\s*)(\d+)/g, '$1"$2"')))[0];
 }
 
 /** The database that a stanza currently belongs to. */
