@@ -8,6 +8,8 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished }
 import { cli } from "../cli.ts";
 import { database, inject, nodeOf } from "../coverage/cells.ts";
 import { waitUntilHealthy } from "../coverage/judge.ts";
+import { expectRestored, makeMistake } from "../databases/restores.ts";
+import { typed } from "../databases/site.ts";
 import {
   applyEdited,
   deploy,
@@ -337,6 +339,15 @@ describe.skipIf(!hasRelease)(suite, () => {
       expect(state).toBe("done");
       expect(await sh("web-1", "bulkhead-agent wlbs params")).toContain("load weight 73");
       expect(await asClient("TABLE orders", address)).toBe("7");
+    });
+
+    it("one command sets up backups and proves them, and one job restores a point in time", async () => {
+      await whileWriting(async () => {
+        expect(await typed("bulkhead database backup sql --yes")).toContain("was restored and checked");
+      });
+      const mistake = await makeMistake();
+      await typed(`bulkhead database restore sql --to ${new Date(mistake.at).toISOString()} --yes`);
+      await expectRestored(mistake);
     });
   });
 });
