@@ -34,7 +34,7 @@ const say = defineMessages({
     cure: `Start the source. Once the pair has caught up, stop the source cleanly. ${lost}`,
   }),
   "node-missing": (nodes: string[]) => ({
-    reason: `${formatList(nodes)} is not following, so the database would have no replica.`,
+    reason: `${formatList(nodes)} is not following, so the database would have no replica. If an earlier cutover has promoted it, it may also have newer commits.`,
     cure: `Wait until both nodes follow the source. ${lost}`,
   }),
 });
