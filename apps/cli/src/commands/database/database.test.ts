@@ -242,7 +242,7 @@ it.each([
   ],
   ["database cutover sql --source-lost", "cutOver", { isSourceLost: true }, "both take writes"],
   ["database follow sql --host old --user copy", "follow", {}, "replaces all data"],
-])("%s says what is lost, and needs --yes in a script", async (line, verb, request, loss) => {
+])("%s says what is lost, and needs --yes in a script", async (...[line, verb, request, loss]) => {
   expect(await bulkhead(line, "pw")).toMatchObject({ code: 1, err: expect.stringContaining(loss) });
   expect([...sent(`databases.${verb}`), ...sent("deployments.start")]).toEqual([]);
   expect((await bulkhead(`${line} --yes`, "pw")).code).toBe(0);

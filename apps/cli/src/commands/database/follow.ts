@@ -11,7 +11,7 @@ import { readSecret } from "../../secret-input.ts";
 import type { Session } from "../../session.ts";
 import { writeLine } from "../../terminal.ts";
 import { copySource, replaceWithSource } from "./copy-source.ts";
-import { type Database, findDatabase, idOf, targetOf } from "./find.ts";
+import { type Database, findDatabase, idOf } from "./find.ts";
 import { askUnless, confirmLoss } from "./job.ts";
 
 export interface FollowOptions {
