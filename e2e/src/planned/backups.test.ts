@@ -1,4 +1,4 @@
-/** Breaks the backups of docs/guides/postgresql-backups.md in each way that Bulkhead must name. Needs `--pairs replicated`. */
+/** Breaks the backups of docs/guides/pgbackrest.md in each way that Bulkhead must name. Needs `--pairs replicated`. */
 import { expect, it } from "vitest";
 import { cli } from "../cli.ts";
 import { deploy } from "../fleet.ts";

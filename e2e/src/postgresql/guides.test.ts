@@ -1,4 +1,4 @@
-/** Follows docs/guides/postgresql-backups.md and docs/guides/postgresql-upgrade.md, with Debian's pgBackRest and cluster tools. */
+/** Follows docs/guides/pgbackrest.md and docs/guides/postgresql-upgrade.md, with Debian's pgBackRest and cluster tools. */
 import { expect, it } from "vitest";
 import { keptData, nodes, protectedPair, sh, sql } from "../replicated/pair.ts";
 import { inNode } from "../system.ts";

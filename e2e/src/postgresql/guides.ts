@@ -58,7 +58,7 @@ async function issueCertificates(): Promise<void> {
 }
 
 export const backupGuide = (version: number): Guide =>
-  new Guide("docs/guides/postgresql-backups.md", { 15: version, "backup-1": repository });
+  new Guide("docs/guides/pgbackrest.md", { 15: version, "backup-1": repository });
 
 /** Follows the backup guide from an empty repository to the first backup. */
 export async function setUpBackups(guide: Guide): Promise<void> {

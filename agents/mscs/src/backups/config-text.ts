@@ -118,6 +118,8 @@ export function configText(
         `${node}=${stanzas.join()}`,
       ]),
     ]),
+    // They wait this long for a node that is down, and then continue with the other one.
+    ...["stanza-create", "backup"].map((command) => section(`global:${command}`, [["io-timeout", 15]])),
     // A primary's shutdown waits for its archiver.
     section("global:archive-push", [["io-timeout", 10]]),
     ...members.map((member) => section(member.repository.stanza, stanzaOptions(member, paths, canBundle))),

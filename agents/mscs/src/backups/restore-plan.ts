@@ -26,12 +26,13 @@ export async function readStanza(stanza: Stanza): Promise<StanzaContent> {
 
 export async function readTimelines(
   stanza: Stanza,
-  { archive }: StanzaContent,
+  { archive, backups }: StanzaContent,
 ): Promise<(Timeline & { archivedAt: number })[]> {
   const listing = await askPgBackRest(stanza, ["--output=json", "--filter=\\.history$", "repo-ls", archive]);
+  const oldest = Math.min(...backups.map(({ lastSegment }) => timelineOf(lastSegment)));
   const timelines = [];
   for (const [name, { time }] of Object.entries(JSON.parse(listing) as Record<string, { time?: number }>)) {
-    if (!/^[0-9A-F]{8}\.history$/.test(name) || time === undefined) continue;
+    if (!/^[0-9A-F]{8}\.history$/.test(name) || time === undefined || timelineOf(name) < oldest) continue;
     const history = await askPgBackRest(stanza, ["repo-get", `${archive}/${name}`]);
     timelines.push({ id: timelineOf(name), history, archivedAt: time * 1000 });
   }

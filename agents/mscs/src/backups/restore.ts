@@ -153,6 +153,8 @@ export async function replaceData(
       throw new Error("No finished restore is staged on this node. Start the restore again.");
     await requireStopped(run, installation);
     if (await exists(run, `${data}.rewinding`)) await rmdir(`${data}.rewinding`);
+    // The resource agent would keep trying to archive this WAL, which may be of another database.
+    if (await exists(run, `${data}.unarchived`)) await rename(`${data}.unarchived`, `${kept}.unarchived`);
     await ((await exists(run, data)) ? rename(data, kept) : mkdir(kept, { mode: 0o700 }));
   }
   // This fails instead of replacing a directory that has files.

@@ -29,6 +29,7 @@ import {
   startDialog,
 } from "@bulkhead/pacemaker";
 import type { BundleSecrets } from "@bulkhead/protocol";
+import { shellWords } from "@bulkhead/runtime";
 import type { Host } from "../backups/context.ts";
 import { answerBackupRequest, applyRepositories } from "../backups/index.ts";
 import { asOwner, configFile } from "../backups/programs.ts";
@@ -52,6 +53,7 @@ export class Machine {
   readonly started: string[][] = [];
   /** Only the primary's pgBackRest server sees the database. */
   isPrimary = false;
+  readonly #root: string;
   readonly #tasks = new Map<string, string>();
   #server: Dialog | null = null;
 
@@ -60,6 +62,7 @@ export class Machine {
     // pgBackRest expects the same paths on both nodes, so they share the directory.
     this.data = join(root, "postgresql", "main");
     this.address = address;
+    this.#root = root;
     const paths = {
       config: join(own, "etc"),
       units: join(own, "units"),
@@ -90,13 +93,30 @@ export class Machine {
     return answer();
   };
 
+  /** Namespaces take the place of the sandbox, within the site's directory. */
   #startTask(args: readonly string[]): Execution {
     const option = (name: string): string =>
       args.find((arg) => arg.startsWith(`--${name}=`))?.slice(name.length + 3) ?? "";
-    const [program = "", ...rest] = args.slice(args.indexOf("--") + 1);
+    const has = (property: string): boolean => args.includes(`--property=${property}`);
+    const writable = args.flatMap((arg) => /^--property=ReadWritePaths="(.*)"/.exec(arg)?.[1] ?? []);
+    const bind = (path: string, mode: string): string =>
+      `mount --bind ${shellWords([path, path])} && mount -o remount,bind,${mode} ${shellWords([path])} &&`;
+    const mounts = has("ProtectSystem=strict")
+      ? [bind(this.#root, "ro"), ...writable.map((path) => bind(path, "rw"))]
+      : [];
+    const namespaces = ["--mount", ...(has("PrivateNetwork=yes") ? ["--net"] : [])];
+    const command = [
+      "sh",
+      "-c",
+      `${mounts.join(" ")} exec "$@"`,
+      "sh",
+      ...args.slice(args.indexOf("--") + 1),
+    ];
     this.started.push([...args]);
     this.#tasks.set(option("unit"), option("description"));
-    void execute(program, rest, { timeoutMs: 120_000 }).finally(() => this.#tasks.delete(option("unit")));
+    void execute("unshare", [...namespaces, ...command], { timeoutMs: 200_000 }).finally(() =>
+      this.#tasks.delete(option("unit")),
+    );
     return answer();
   }
 

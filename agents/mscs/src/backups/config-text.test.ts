@@ -1,0 +1,44 @@
+import type { Repository } from "@bulkhead/core/fleet";
+import { expect, it } from "vitest";
+import { clientsOf, configText } from "./config-text.ts";
+import type { Host } from "./context.ts";
+
+const machine = (node: string): Repository["machine"] => ({ node, address: "192.0.2.1" });
+const repository: Repository = {
+  cluster: "data",
+  group: "sql",
+  stanza: "data-sql",
+  machine: machine("witness-1"),
+  nodes: ["db-1", "db-2"].map(machine),
+  port: 5432,
+  directory: "/srv/backups",
+  encryptionKey: "key",
+  s3: null,
+  dailyAt: "02:30",
+  keepDays: 14,
+};
+
+it("admits each machine only to its own stanzas", () => {
+  const other = {
+    ...repository,
+    stanza: "shop-sql",
+    machine: machine("db-1"),
+    nodes: ["shop-1", "shop-2"].map(machine),
+  };
+  expect(Object.fromEntries(clientsOf([repository, other], "db-1"))).toEqual({
+    "witness-1": ["data-sql"],
+    "shop-1": ["shop-sql"],
+    "shop-2": ["shop-sql"],
+  });
+});
+
+it.each(["hidden\nrepo1-path=/etc", "hidden ", ""])(
+  "refuses the key %j without showing it",
+  (encryptionKey) => {
+    const host = { node: "witness-1", paths: { config: "/etc", work: "/var" } } as Host;
+    const write = (): string =>
+      configText(host, [{ repository: { ...repository, encryptionKey }, database: null }], true);
+    expect(write).toThrow("repo1-cipher-pass");
+    expect(write).not.toThrow("hidden");
+  },
+);
