@@ -55,7 +55,9 @@ const isTable = (source: string) =>
   /core\/src\/(wlbs|mscs)\/(([a-z]+[-/])?fields\.ts|resources\/|commands(\.ts|\/table\.ts))/.test(source);
 /** The schema's fields refer to their codecs, checks and formatters. */
 const isCodec = (source: string) =>
-  /core\/src\/(wlbs\/(port-list|rule-ports|rule-text)|mscs\/adoption\/adopted-only)\.ts/.test(source);
+  /core\/src\/(wlbs\/(port-list|rule-ports|rule-text)|mscs\/(adoption\/adopted-only|backups\/managed|databases\/(clients|setting-names)))\.ts/.test(
+    source,
+  );
 /** A machine without a service module, such as an LVS director, takes part in a switch from keepalived. */
 const isSwitch = (source: string) => source.endsWith("core/src/wlbs/keepalived.ts");
 /** The agent core forwards the service module's reports, and the link has one schema for all of them. */

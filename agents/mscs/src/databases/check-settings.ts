@@ -10,17 +10,18 @@ export const warning = (message: string, fix: string): DatabaseFinding => ({ isE
 
 const correct = "Correct it in the fleet file.";
 
+/** The controller merges equal findings of both nodes, so a message names its node only if the fix is there. */
 export async function trialFindings(node: string, target: Target, trial: Trial): Promise<DatabaseFinding[]> {
   if (trial.outcome === "started")
     return [
-      ...settingFindings(node, trial.facts),
-      ...(trial.hasTls ? clientFindings(node, target, trial.facts) : []),
+      ...settingFindings(trial.facts),
+      ...(trial.hasTls ? clientFindings(target, trial.facts) : []),
       ...memoryFindings(node, target, { ...trial.facts, meminfo: await readFile("/proc/meminfo", "utf8") }),
     ];
   return [
     trial.outcome === "rejected"
       ? error(
-          `PostgreSQL on ${node} would not run with these settings: ${trial.cause}.`,
+          `PostgreSQL would not run with these settings: ${trial.cause}.`,
           "Correct the setting, or install what it needs on both nodes.",
         )
       : warning(
@@ -30,35 +31,31 @@ export async function trialFindings(node: string, target: Target, trial: Trial):
   ];
 }
 
-function settingFindings(node: string, { rejected, values }: ScratchFacts): DatabaseFinding[] {
+function settingFindings({ rejected, values }: ScratchFacts): DatabaseFinding[] {
   const needs = [
     values["wal_level"] === "minimal" && "wal_level replica or logical",
     Number(values["max_wal_senders"]) < 2 && "max_wal_senders of at least 2",
     Number(values["max_replication_slots"]) < 1 && "max_replication_slots of at least 1",
   ].filter((need) => need !== false);
   return [
-    ...rejected.map((name) =>
-      error(`PostgreSQL on ${node} rejects the name or the value of ${name}.`, correct),
-    ),
+    ...rejected.map((name) => error(`PostgreSQL rejects the name or the value of ${name}.`, correct)),
     ...needs.map((need) => error(`Replication needs ${need}.`, correct)),
   ];
 }
 
-function clientFindings(
-  node: string,
-  { clients }: Target,
-  { invalidClients, values }: ScratchFacts,
-): DatabaseFinding[] {
+function clientFindings({ clients }: Target, { invalidClients, values }: ScratchFacts): DatabaseFinding[] {
   const findings = invalidClients.map(({ line, error: cause }) =>
     error(
-      `PostgreSQL on ${node} cannot use the line "${clients[line - 1] ?? ""}": ${cause}.`,
+      `PostgreSQL cannot use the line "${clients[line - 1] ?? ""}": ${cause}.`,
       values["ssl"] === "on"
         ? correct
         : "Set ssl, ssl_cert_file and ssl_key_file, or write host instead of hostssl.",
     ),
   );
   if (values["ssl_ca_file"] === "" && clients.some((line) => /\scert\s*$/.test(line)))
-    findings.push(error(`${node} has no CA to verify the certificates of clients with.`, "Set ssl_ca_file."));
+    findings.push(
+      error("PostgreSQL has no CA to verify the certificates of clients with.", "Set ssl_ca_file."),
+    );
   return findings;
 }
 
@@ -97,8 +94,8 @@ export function statusFindings(
 ): DatabaseFinding[] {
   const findings = status.overrides.map(({ name, by, reset }) =>
     warning(
-      `The declared ${name} has no effect on ${node}, because ${by} overrides it.`,
-      `In psql on ${node}, run: ${reset}`,
+      `The declared ${name} is overridden on ${node} by ${by}.`,
+      `In psql on ${by === "ALTER SYSTEM" ? node : "the primary"}, run: ${reset}`,
     ),
   );
   const limit = Number(settings["max_connections"]);

@@ -45,9 +45,10 @@ export async function createUser(
   const found = await queryLocally<Record<"isPrimary" | "hasUser" | "hasDatabase", boolean>>(
     machine.run,
     layout,
-    `SELECT json_build_object('isPrimary', NOT pg_is_in_recovery(),
-      'hasUser', EXISTS (SELECT FROM pg_roles WHERE rolname = ${literal(name)}),
-      'hasDatabase', EXISTS (SELECT FROM pg_database WHERE datname = ${literal(name)}))`,
+    `WITH wanted AS (SELECT ${literal(name)}::name AS name)
+    SELECT json_build_object('isPrimary', NOT pg_is_in_recovery(),
+      'hasUser', EXISTS (SELECT FROM pg_roles, wanted WHERE rolname = name),
+      'hasDatabase', EXISTS (SELECT FROM pg_database, wanted WHERE datname = name))`,
   );
   if (!found.isPrimary) throw new Error(`${machine.node} does not have the primary, so nothing was created.`);
   if (found.hasUser || (found.hasDatabase && !isForReplication))

@@ -94,6 +94,10 @@ async function writePrivate({ run, node }: Machine, path: string, text: string):
   await chown(temporary, Number(uid), Number(gid));
   await rename(temporary, path);
   const directory = await open(dirname(path), "r");
-  await directory.sync().finally(() => directory.close());
+  try {
+    await directory.sync();
+  } finally {
+    await directory.close();
+  }
   return true;
 }

@@ -66,7 +66,7 @@ shift 6
 { echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null
 scratch=$(mktemp -d /tmp/bulkhead-check.XXXXXX) && cd "$scratch" || exit 1
 server=
-trap '[ -z "$server" ] || { kill -QUIT "$server"; wait "$server"; } 2>/dev/null; cd /; rm -rf "$scratch"' EXIT
+trap '[ -z "$server" ] || { kill -QUIT "$(head -n 1 data/postmaster.pid)" || kill "$server"; wait "$server"; } 2>/dev/null; cd /; rm -rf "$scratch"' EXIT
 trap 'exit 1' TERM INT HUP
 cat >declared.conf && printf '%s\\n' "$hba" >hba.conf || exit 1
 timeout 20 "$programs/initdb" --no-sync --no-locale -E UTF8 -A trust -U postgres -D data >/dev/null || exit 1

@@ -89,7 +89,7 @@ async function endsWithShutdown(machine: Machine, { programs, data }: Layout, wa
   const tailStart = position - tailBytes;
   // A source that archives its WAL switches to a new segment for this checkpoint, and pg_waldump cannot start in the padding.
   const attempts = [{ start: Math.max(tailStart, segmentStart), files: [last] }];
-  const previous = segments.at(-2);
+  const previous = segments.findLast((name) => name.slice(8) !== last.slice(8));
   if (tailStart < segmentStart && previous !== undefined)
     attempts.push({ start: tailStart, files: [previous, last] });
   for (const { start, files } of attempts) {

@@ -16,12 +16,15 @@ const listed =
 const overridesSql = (names: readonly string[]): string =>
   names.length === 0
     ? "'[]'::json"
-    : `ARRAY(SELECT json_build_object('name', name, 'value', setting, 'isSystem', is_system) FROM (
-      (SELECT DISTINCT ON (1) lower(name) AS name, setting, true AS is_system FROM pg_file_settings
+    : `ARRAY(SELECT json_build_object('name', name, 'value', setting, 'by', statement) FROM (
+      (SELECT DISTINCT ON (1) lower(name) AS name, setting, 'ALTER SYSTEM' AS statement FROM pg_file_settings
         WHERE sourcefile LIKE '%/postgresql.auto.conf' ORDER BY 1, seqno DESC)
-      UNION ALL SELECT lower(split_part(item, '=', 1)), substr(item, strpos(item, '=') + 1), false
-        FROM pg_db_role_setting, unnest(setconfig) item WHERE setrole = 0 AND setdatabase = 0
-    ) found WHERE name IN (${names.map(literal).join()}) ORDER BY name)`;
+      UNION ALL SELECT lower(split_part(item, '=', 1)), substr(item, strpos(item, '=') + 1),
+          coalesce('ALTER ROLE ' || quote_ident(rolname) || coalesce(' IN DATABASE ' || quote_ident(datname), ''),
+            'ALTER DATABASE ' || quote_ident(datname), 'ALTER ROLE ALL')
+        FROM pg_db_role_setting LEFT JOIN pg_roles r ON r.oid = setrole LEFT JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) item
+        WHERE rolname IS DISTINCT FROM 'bulkhead_replication'
+    ) found WHERE name IN (${names.map(literal).join()}) ORDER BY name, statement LIMIT 100)`;
 
 const statusSql = (names: readonly string[]): string => `WITH clients AS (
   SELECT xact_start, usename, datname, application_name FROM pg_stat_activity WHERE backend_type = 'client backend' AND pid <> pg_backend_pid())
@@ -52,7 +55,7 @@ type Row = Omit<DatabaseStatus, "dataDir" | "disk" | "databases" | "isCurrent" |
   databases: { name: string; owner: string }[];
   digest: string | null;
   sessions: Session[];
-  overrides: { name: string; value: string; isSystem: boolean }[];
+  overrides: { name: string; value: string; by: string }[];
 };
 
 /** One for each database, for as long as the agent runs. */
@@ -87,11 +90,15 @@ export class StatusReader {
       isCurrent: digest === expectedDigest(machine, target),
       overrides: overrides
         .filter(({ name, value }) => value !== target.settings[name])
-        .map(({ name, isSystem }) =>
-          isSystem
-            ? { name, by: "ALTER SYSTEM", reset: `ALTER SYSTEM RESET ${name}; SELECT pg_reload_conf();` }
-            : { name, by: "ALTER ROLE ALL", reset: `ALTER ROLE ALL RESET ${name};` },
-        ),
+        .map(({ name, by }) => {
+          // A part of an extension's setting can be a keyword, as in app.user.
+          const setting = name.includes(".") ? `"${name}"` : name;
+          return {
+            name,
+            by,
+            reset: `${by} RESET ${setting};${by === "ALTER SYSTEM" ? " SELECT pg_reload_conf();" : ""}`,
+          };
+        }),
     };
   }
 }

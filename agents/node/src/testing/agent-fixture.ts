@@ -8,12 +8,13 @@ import { join } from "node:path";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import type { InventoryReport } from "@bulkhead/protocol";
 import { sampleMscsPolicy, samplePolicies } from "@bulkhead/protocol/testing/samples";
-import { silentLogger, systemClock } from "@bulkhead/runtime";
+import { type DatabaseModule, silentLogger, systemClock } from "@bulkhead/runtime";
 import { storeConfig } from "../base/config.ts";
 import { loadIdentity } from "../base/identity.ts";
 import { type NodePaths, nodePaths } from "../base/paths.ts";
 import { Agent } from "../daemon/agent.ts";
 import { enroll } from "../enrollment/enroll.ts";
+import type { LoadDatabases } from "../modules/databases.ts";
 import { loaders } from "../modules/service-modules.ts";
 import { FakeController, ModuleRecorder, until } from "./fake-controller.ts";
 
@@ -46,6 +47,14 @@ export class AgentFixture {
   /** The daemons that the fake machine reports. */
   seen: InventoryReport["servicesSeen"] = [];
   releases = 0;
+  /** It is loaded only if a policy or a command needs it. */
+  databases: DatabaseModule | null = null;
+  /** Moves the agent's monotonic clock ahead. */
+  skippedMs = 0;
+  readonly loadDatabases: LoadDatabases = async () => () => {
+    if (this.databases === null) throw new Error("The code for databases was loaded.");
+    return this.databases;
+  };
   #agents: Agent[] = [];
 
   readonly system = {
@@ -86,11 +95,12 @@ export class AgentFixture {
       environment: {},
       paths: this.paths,
       system: this.system,
-      clock: systemClock,
+      clock: { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + this.skippedMs },
       log: silentLogger,
       periods: { resumeMs: 50, inventoryMs: 50 },
       loadModule: async (service) => this.serviceModule.create(service),
       readPolicy: loaders(new URL("../main.ts", import.meta.url).href).readPolicy,
+      loadDatabases: this.loadDatabases,
       onReleased: () => {
         this.releases += 1;
       },
