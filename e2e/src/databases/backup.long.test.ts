@@ -159,7 +159,7 @@ it("restores on new machines with only the repository and its key", async () => 
   await waitUntilOnline([...secondPair, witness]);
   await typed("bulkhead init", { answers: ["", "", "", address, "", "yes"] });
   await waitForHealthyPair();
-  await typed("bulkhead secrets set backup-key", { answers: [key] });
+  await typed("bulkhead secrets set backup-key --cluster data", { answers: [key] });
   await typed("bulkhead database backup sql --key-secret backup-key --yes || true");
   await typed("bulkhead database restore sql --to latest --yes");
   await trustShop(secondPair);
@@ -169,7 +169,7 @@ it("restores on new machines with only the repository and its key", async () => 
 
 it("backs up to S3, and restores from there", async () => {
   await Promise.all([startS3([...secondPair, witness]), untilIdle()]);
-  await typed("bulkhead secrets set s3-key", { answers: [s3.secretKey] });
+  await typed("bulkhead secrets set s3-key --cluster data", { answers: [s3.secretKey] });
   await applyEdit((yaml) => {
     const document = parseDocument(yaml);
     document.setIn(["mscs", "data", "groups", "sql", "backup", "s3"], {
