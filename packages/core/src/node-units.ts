@@ -1,5 +1,5 @@
 /** The systemd units whose logs Bulkhead shows for a node, and those that it restarts. */
-import { fullUnitName } from "./fleet/unit-names.ts";
+import { backupUnit, fullUnitName } from "./fleet/unit-names.ts";
 import { pairsWithTerms } from "./fleet/witness-policy.ts";
 import type { NodePolicy } from "./plan/types.ts";
 import { probesOf } from "./probes/index.ts";
@@ -47,9 +47,6 @@ function backupUnits(policy: NodePolicy | null): string[] {
   const backups = stanzas.flatMap((stanza) => ["full", "diff"].map((type) => backupUnit(stanza, type)));
   return stanzas.length > 0 ? ["bulkhead-pgbackrest", ...backups] : [];
 }
-
-export const backupUnit = (stanza: string, type: string): string =>
-  `bulkhead-backup-${stanza}-${type}.service`;
 
 /** PostgreSQL writes to a file instead of the journal. This name stands for it wherever a unit's does. */
 export const serverLogName = (group: string, resource: string): string => `postgresql:${group}.${resource}`;

@@ -1,15 +1,14 @@
 /** The systemd units of pgBackRest's server and of the scheduled backups, which run without the agent and the controller. */
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { backupUnit } from "@bulkhead/core/fields";
-import type { Repository } from "@bulkhead/core/fleet";
+import { backupUnit, type Repository } from "@bulkhead/core/fleet";
 import { executeOk } from "@bulkhead/pacemaker";
 import { writeIfChanged } from "../files.ts";
 import type { BackupPaths, Host } from "./context.ts";
 import { backupConfigFile, configFile } from "./programs.ts";
 
 /** Texts by file name. */
-export type UnitFiles = Record<string, string>;
+type UnitFiles = Record<string, string>;
 
 const serverUnit = "bulkhead-pgbackrest.service";
 const ownUnit = /^bulkhead-(pgbackrest\.service|backup-.+-(full|diff)\.(service|timer))$/;

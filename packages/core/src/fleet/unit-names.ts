@@ -14,3 +14,6 @@ export function isServerUnit(unit: string): boolean {
   const name = fullUnitName(unit);
   return /^\w[\w.:@-]{0,119}(?<!@|\.slice)\.(service|socket)$/.test(name) && !reservedUnits.test(name);
 }
+
+export const backupUnit = (stanza: string, type: string): string =>
+  `bulkhead-backup-${stanza}-${type}.service`;
