@@ -5,13 +5,23 @@ import { waitForHealthyPair } from "../fleet.ts";
 import { sh, witness } from "../machines/first-site.ts";
 import { enrollAsPrinted, installController } from "../machines/installed.ts";
 import { uninstall, waitUntilOnline } from "../machines/steps.ts";
-import { addShop, commits, rows, trustShop } from "../replicated/admin.ts";
+import { commits, rows, trustShop } from "../replicated/admin.ts";
 import { heal, nodes, patience, problems, protectedPair, sql } from "../replicated/pair.ts";
 import { installed, lab, query } from "../system.ts";
 import { untilIdle } from "./jobs.ts";
 import { expectRestored, makeMistake } from "./restores.ts";
 import { s3, startS3 } from "./s3.ts";
-import { address, applyEdit, controller, init, printed, secondPair, typed, useMachines } from "./site.ts";
+import {
+  address,
+  applyEdit,
+  controller,
+  init,
+  openShop,
+  printed,
+  secondPair,
+  typed,
+  useMachines,
+} from "./site.ts";
 
 const built = useMachines({ hasSecondPair: true, enrollsSecondPair: false });
 
@@ -57,7 +67,7 @@ it("leads from init to a green doctor with two more commands", async () => {
   expect(await lastTest()).toBeGreaterThan(0);
   await typed("bulkhead show sql");
   expect(await query("incidents.list", {})).toEqual([]);
-  await addShop((await protectedPair()).primary);
+  await openShop();
 });
 
 it("catches a corrupt file", async () => {

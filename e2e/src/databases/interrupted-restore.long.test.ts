@@ -1,11 +1,10 @@
 /** The controller, and then a node, is killed at each step of a restore. */
 import { expect, it } from "vitest";
-import { addShop } from "../replicated/admin.ts";
 import { protectedPair } from "../replicated/pair.ts";
 import { mutate } from "../system.ts";
 import { finished, killController, powerCycle, reach, untilIdle, withOneWriter } from "./jobs.ts";
 import { expectRestored, makeMistake } from "./restores.ts";
-import { init, useMachines } from "./site.ts";
+import { init, openShop, useMachines } from "./site.ts";
 
 useMachines();
 
@@ -36,7 +35,7 @@ async function restoreWith(interrupt: (id: string) => Promise<void>): Promise<vo
 
 it("init sets up backups", async () => {
   await init("--backup");
-  await addShop((await protectedPair()).primary);
+  await openShop();
 });
 
 it("continues after the controller is killed at each step", () =>

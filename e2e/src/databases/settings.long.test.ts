@@ -1,11 +1,10 @@
 /** A database is shown as one, and its settings and clients are declared once. */
 import { expect, it } from "vitest";
 import { sh } from "../machines/first-site.ts";
-import { addShop } from "../replicated/admin.ts";
 import { nodes, patience, problems, protectedPair, sql, whileWriting } from "../replicated/pair.ts";
 import { inNode } from "../system.ts";
 import { declare } from "./declare.ts";
-import { applyEdit, init, printed, typed, useMachines } from "./site.ts";
+import { applyEdit, init, openShop, printed, typed, useMachines } from "./site.ts";
 
 useMachines();
 
@@ -29,7 +28,7 @@ async function expectOneMove(work: () => Promise<unknown>): Promise<void> {
 it("init ends with a connection string that works", async () => {
   uri = printed(await init("--database app"), /postgresql:\/\/\S+/);
   expect(await sh("client", `psql -XqAt '${uri}' -c 'CREATE TABLE t AS SELECT 7' -c 'TABLE t'`)).toBe("7\n");
-  await addShop((await protectedPair()).primary);
+  await openShop();
 });
 
 it("shows the database and its log, but no query", async () => {

@@ -1,13 +1,14 @@
 /** The site that `bulkhead init` proposes, on bare Debian machines and with the controller's package. */
 import { afterAll, beforeAll, beforeEach, expect } from "vitest";
-import { waitForHealthyPair } from "../fleet.ts";
+import { owner, waitForHealthyPair } from "../fleet.ts";
 import { keepJournalsOnFailure } from "../journals.ts";
 import type { Background } from "../machines/background.ts";
 import { bareSystem } from "../machines/bare-system.ts";
 import { front, pair, sh, witness } from "../machines/first-site.ts";
 import { buildPackage, enrollAsPrinted, installController } from "../machines/installed.ts";
 import { bootOnly, setUpWebServer, startMachines, waitUntilOnline } from "../machines/steps.ts";
-import { inNodeWith, installed, vip } from "../system.ts";
+import { addShop } from "../replicated/admin.ts";
+import { inNodeWith, installed, until, vip } from "../system.ts";
 
 export const controller = "web-3";
 /** The lab's clients expect the database here. */
@@ -83,6 +84,8 @@ export async function init(flags = ""): Promise<string> {
   await waitForHealthyPair();
   return output;
 }
+
+export const openShop = async (): Promise<void> => addShop(await until("a primary", owner));
 
 /** Applies an edited export, as an admin would. */
 export async function applyEdit(edit: (yaml: string) => string, typing: Typing = {}): Promise<string> {

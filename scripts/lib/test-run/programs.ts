@@ -27,6 +27,7 @@ export const integrationPrograms: Programs = {
   "iptables-restore": "iptables",
   "mkfs.btrfs": "btrfs-progs",
   dnf: "dnf",
+  pgbackrest: "pgbackrest",
   zypper: "zypper",
   rpmbuild: "rpm",
   createrepo_c: "createrepo-c",
