@@ -217,7 +217,7 @@ export class Site {
     const backupTls = await this.certify(machine.context.node, machine.address);
     await applyRepositories(machine.context, policy, {
       backupTls,
-      named: { "key@1": "right key", "s3@1": "secret-of-s3", ...named },
+      named: { "key@1": "right key", ...named },
     });
   }
 
