@@ -56,6 +56,18 @@ describe.skipIf(!canRunPostgres)("a primary", () => {
     expect(await node.sql("SHOW app.note")).toBe(`${odd}\n`);
   });
 
+  it("needs no restart for a setting that was declared and withdrawn", async () => {
+    const settings = { "app.note": odd, Max_Connections: "50", work_mem: "8MB" };
+    for (const [more, pending] of [
+      [{ max_prepared_transactions: "5" }, ["max_connections", "max_prepared_transactions"]],
+      [{}, ["max_connections"]],
+    ] as const) {
+      await node.apply({ settings: { ...settings, ...more } });
+      await reload();
+      expect(await node.ask("status")).toMatchObject({ isCurrent: true, pendingRestart: pending });
+    }
+  });
+
   it("has its declared settings compared with the other node's, without their digest", async () => {
     const [run, data] = [asPostgres(execute), `${node.home}/data`];
     await node.sh("touch plain.conf");

@@ -26,6 +26,10 @@ const overridesSql = (names: readonly string[]): string =>
         WHERE rolname IS DISTINCT FROM 'bulkhead_replication'
     ) found WHERE name IN (${names.map(literal).join()}) ORDER BY name, statement LIMIT 100)`;
 
+// PostgreSQL keeps the flag if a setting is added to a file and then removed again.
+const pendingSql = `ARRAY(SELECT lower(name) FROM pg_settings WHERE CASE WHEN pending_restart
+  THEN source = 'configuration file' OR lower(name) IN (SELECT lower(name) FROM pg_file_settings) END ORDER BY 1)`;
+
 const statusSql = (names: readonly string[]): string => `WITH clients AS (
   SELECT xact_start, usename, datname, application_name FROM pg_stat_activity WHERE backend_type = 'client backend' AND pid <> pg_backend_pid())
 SELECT jsonb_build_object(
@@ -43,7 +47,7 @@ SELECT jsonb_build_object(
   'lagBytes', (SELECT greatest(greatest(latest_end_lsn, flushed_lsn) - pg_last_wal_replay_lsn(), 0)
     FROM pg_stat_wal_receiver WHERE status = 'streaming'),
   'digest', nullif(current_setting('bulkhead.declared', true), ''),
-  'pendingRestart', ARRAY(SELECT lower(name) FROM pg_settings WHERE pending_restart ORDER BY 1),
+  'pendingRestart', ${pendingSql},
   'sessions', ${sessionsSql},
   'overrides', ${overridesSql(names)});`;
 

@@ -47,13 +47,12 @@ export function memoryContext(actor: Caller | null): MemoryContext {
     plan: null,
     deployment: null,
   };
-  const context = { ...state } as unknown as MemoryContext;
+  const context = { ...state, ...memoryDatabases() } as unknown as MemoryContext;
   return Object.assign(
     context,
     fleetParts(context, note),
     deployParts(context, note),
     accountParts(context, note),
-    memoryDatabases(),
   );
 }
 

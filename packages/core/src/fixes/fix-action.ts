@@ -25,7 +25,7 @@ export type PairFixAction =
   | { kind: "pair"; verb: "maintenanceOff" | "revert"; cluster: string };
 
 /** `setUp` is the first `backup`. */
-export interface DatabaseFixAction {
+interface DatabaseFixAction {
   kind: "database";
   verb: keyof typeof databaseSteps;
   cluster: string;

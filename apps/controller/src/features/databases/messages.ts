@@ -26,8 +26,8 @@ export const say = defineMessages({
     `The replica of ${id} on ${node} was not restarted, so the primary was left alone.${why ? ` ${withPeriod(why)}` : ""}`,
   "replica-down": (id: string, node: string, why: string | null) =>
     `The replica of ${id} on ${node} did not start again, so the primary was left alone: ${withPeriod(why ?? "see the server's log")}`,
-  "replica-reverted": (id: string, node: string) =>
-    `The replica of ${id} on ${node} does not start with the declared settings, so the primary was left alone. The server's log has the cause.`,
+  "replica-reverted": (id: string, node: string, why: string | null) =>
+    `The primary of ${id} was left alone. ${why ?? `The replica on ${node} does not start with the declared settings. Its log has the cause.`}`,
   "move-failed": (id: string, node: string, why: string) =>
     `${id} could not move to ${node}: ${withPeriod(why)}`,
   "move-unconfirmed": (id: string, node: string) => `No node has reported that ${id} runs on ${node}.`,

@@ -106,8 +106,11 @@ export class RollingRestart {
     }, limitsMs.restart);
     // The resource agent returns to the previous settings if the server doesn't start with the new ones.
     const wasOutdated = before?.status?.startedAt === startedAt && !before.status.isCurrent;
-    if (isBack())
-      return server?.status?.isCurrent || wasOutdated ? null : harmed(say("replica-reverted", id, node));
+    if (isBack()) {
+      if (server?.status?.isCurrent || wasOutdated) return null;
+      await this.#until(hasFailed, limitsMs.retry);
+      return harmed(say("replica-reverted", id, node, instance()?.startError ?? null));
+    }
     if (server?.status || !hub.isOnline(node))
       return blocked(say("replica-not-restarted", id, node, server?.error ?? null));
     return harmed(say("replica-down", id, node, instance()?.startError ?? server?.error ?? null));

@@ -45,7 +45,7 @@ export async function databaseView(
     servers: servers.sort((a, b) => Number(b.role === "primary") - Number(a.role === "primary")),
     connections: names
       // An application's database is the one that people want to copy.
-      .toSorted((a, b) => Number(a.name === "postgres") - Number(b.name === "postgres"))
+      .filter(({ name }) => name !== "postgres" || names.length === 1)
       .map(({ name, owner }) => ({ database: name, user: owner }))
       .map((login) => ({ ...login, uri: connectionUri(database, login) })),
     transactionsPerSecond: readings.transactionsPerSecond(database),

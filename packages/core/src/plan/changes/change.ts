@@ -1,4 +1,5 @@
 /** What a plan changes on a node, as a code with arguments, and the sentence for each code. A stored plan keeps its wording (`wordedLike`). */
+
 import {
   backupPort,
   changeSentence,
@@ -18,6 +19,7 @@ import {
   type MscsPolicy,
   type MscsResource,
   resourceTitle,
+  restartNeed,
   runsOf,
 } from "../../mscs/index.ts";
 import type { ClusterHost, PortRule, Vip } from "../../wlbs/index.ts";
@@ -57,8 +59,8 @@ export const change = defineMessages({
   "repository-removed": ({ cluster, group }: Repository) =>
     `no longer backs up ${cluster}/${group}; the stored backups are kept`,
   "pgbackrest-added": () => `installs pgBackRest, which listens on TCP port ${backupPort}`,
-  setting: (values: ValueChange, need: "yes" | "maybe" | "no") =>
-    `${values.title} changes from ${values.from} to ${values.to}${{ yes: ", which needs a restart", maybe: ", which may need a restart", no: "" }[need]}`,
+  setting: (name: string, from: string | undefined, to: string | undefined) =>
+    `${name} ${settingText(from, to)}${restartTexts[restartNeed(name)]}`,
   "database-restarts": (isCertain: boolean) =>
     `${isCertain ? "" : "if it needs one, "}the replica restarts, and then the database moves to it, which closes open connections`,
 
@@ -167,4 +169,11 @@ function pairsText(witness: WitnessPolicy): string {
 
 function vipList(vips: readonly Vip[]): string {
   return `${vips.length === 1 ? "IP" : "IPs"} ${vips.map(({ address }) => address).join(", ")}`;
+}
+
+const restartTexts = { yes: ", which needs a restart", maybe: ", which may need a restart", no: "" };
+
+function settingText(from: string | undefined, to: string | undefined): string {
+  if (to === undefined) return "returns to its value in postgresql.conf";
+  return from === undefined ? `is set to ${to || "''"}` : `changes from ${from || "''"} to ${to || "''"}`;
 }

@@ -116,16 +116,8 @@ function resourceChanges(before: MscsResource, after: MscsResource): Change[] {
 /** One line for each of PostgreSQL's settings. */
 function settingChanges({ before, settings, names, mayRestart }: DeclaredChange): Change[] {
   if (before === null) return [];
-  const text = (values: Record<string, string>, name: string): string => {
-    const value = getOwn(values, name);
-    return value === undefined ? "as in postgresql.conf" : value || "empty";
-  };
   const lines = names.map((name) =>
-    change(
-      "setting",
-      { title: name, from: text(before.settings, name), to: text(settings, name) },
-      restartNeed(name),
-    ),
+    change("setting", name, getOwn(before.settings, name), getOwn(settings, name)),
   );
   const isCertain = names.some((name) => restartNeed(name) === "yes");
   return mayRestart ? [...lines, change("database-restarts", isCertain)] : lines;
