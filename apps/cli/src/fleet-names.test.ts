@@ -68,7 +68,7 @@ it("knows every argument that looks like a name", () => {
   );
   // These name something new, or something outside the fleet.
   const others =
-    /^(secrets|alerts|users|import|nodes token|lab kill-process|patch --script|wlbs filter --protocol|audit \S+ --person) /;
+    /^(secrets|alerts|users|import|nodes token|lab kill-process|patch --script|wlbs filter --protocol|audit \S+ --person|init --database|database (create|backup --(key-secret|s3-\S+)|follow --(host|user))) /;
   expect(unresolved.map(({ label }) => label).filter((label) => !others.test(label))).toEqual([]);
 });
 

@@ -1,12 +1,12 @@
 /** Backups from `init` to a restore on new machines. The restore test must catch each sabotage. */
 import { expect, it } from "vitest";
 import { parseDocument } from "yaml";
-import { waitForHealthyPair } from "../fleet.ts";
+import { snapshot, waitForHealthyPair } from "../fleet.ts";
 import { sh, witness } from "../machines/first-site.ts";
 import { enrollAsPrinted, installController } from "../machines/installed.ts";
 import { uninstall, waitUntilOnline } from "../machines/steps.ts";
 import { commits, rows, trustShop } from "../replicated/admin.ts";
-import { heal, nodes, patience, problems, protectedPair, sql } from "../replicated/pair.ts";
+import { heal, nodes, patience, protectedPair, sql } from "../replicated/pair.ts";
 import { installed, lab, query } from "../system.ts";
 import { untilIdle } from "./jobs.ts";
 import { expectRestored, makeMistake } from "./restores.ts";
@@ -30,6 +30,7 @@ const config = "/etc/bulkhead-postgresql/pgbackrest.conf";
 const pgBackRest = `runuser -u postgres -- pgbackrest --config=${config} --stanza=data-sql`;
 let key = "";
 
+const codes = async () => (await snapshot()).problems.map(({ code }) => code);
 const testRestore = (exitCode = 0) => typed("bulkhead database test-restore sql", { exitCode });
 const lastTest = async () =>
   (
@@ -50,17 +51,16 @@ async function labels(): Promise<string[]> {
 async function expectCaught(script: string, repair: string, cause: RegExp): Promise<void> {
   await sh(witness, `cd ${repository}; ${script}`);
   expect(await testRestore(1)).toMatch(cause);
-  await expect.poll(problems, patience).toMatch(/restore test/i);
+  await expect.poll(codes, patience).toContain("restore-test-failed");
   await sh(witness, `cd ${repository}; ${repair}`);
   await testRestore();
-  await expect.poll(problems, patience).not.toMatch(/restore test/i);
+  await expect.poll(codes, patience).not.toContain("restore-test-failed");
 }
 
 it("leads from init to a green doctor with two more commands", async () => {
   const receiver = `require("http").createServer((_, answer) => answer.end()).listen(9000)`;
   await sh("client", `systemd-run -q --unit receiver /run/lab/node -e '${receiver}'`);
-  await init("--database app --backup");
-  key = printed(await sh(witness, `cat ${config}`), /(?<=cipher-pass=).*/);
+  key = printed(await init("--database app --backup"), /(?<=shown only once:\s+)\S+/);
   await typed("bulkhead alerts add webhook duty --to http://10.77.0.200:9000/");
   await typed("bulkhead alerts test duty");
   await typed("bulkhead doctor");
@@ -104,7 +104,7 @@ it("catches another database", () => {
     pg_createcluster 17 other -p 5439 --start -o archive_mode=on -o "archive_command=${archiver}"
     ${pgBackRest} ${other} stanza-create; ${pgBackRest} ${other} backup; pg_dropcluster --stop 17 other`,
     "rm -r archive backup; mv /root/own/* .",
-    /another database|could not archive/,
+    /another database/,
   );
 });
 
@@ -151,10 +151,10 @@ it("announces an unreachable repository, and catches up afterward", async () => 
   await sh(witness, "systemctl stop bulkhead-pgbackrest");
   expect(await commits("while unreachable")).toBe(true);
   await sql((await protectedPair()).primary, "SELECT pg_switch_wal()");
-  await expect.poll(problems, patience).toMatch(/archiv/i);
+  await expect.poll(codes, patience).toContain("archiving-failing");
   await typed("bulkhead problems || true");
   await sh(witness, "systemctl start bulkhead-pgbackrest");
-  await expect.poll(problems, patience).not.toMatch(/archiv/i);
+  await expect.poll(codes, patience).not.toContain("archiving-failing");
   await testRestore();
 });
 

@@ -21,6 +21,7 @@ export const mergedPages: Record<string, string> = {
 
 /** Sections that were renamed or moved: for each released page, the old anchor and its new place. */
 export const movedSections: Record<string, Record<string, string>> = {
+  "getting-started/production": { "set-up-alerts-and-backups": "getting-started/production#set-up-alerts" },
   "getting-started/install": {
     "install-the-nodes-packages": "guides/manual-setup#install-the-nodes-packages",
     "enroll-with-ansible": "guides/manual-setup#enroll-with-ansible",

@@ -24,7 +24,9 @@ const say = defineMessages({
   scheduled: (machine: string) => `${machine} takes the daily backups, also while the controller is down.`,
   marked: (node: string) => `${node} has archived its WAL up to the present.`,
   "not-archived": (node: string) =>
-    `${node} could not archive its latest WAL, so a restore would lose recent commits. Check that it reaches the repository.`,
+    `${node} could not archive its latest WAL, so a restore would lose recent commits. Check that it reaches the repository, and that the encryption key is the original one.`,
+  foreign: () =>
+    "The backups are of another database. Restore them, or set a new backup.stanza for this database.",
   "backed-up": (id: string) => `${id} is backed up.`,
   tested: (id: string, ms: number) =>
     `The latest backup of ${id} was restored and checked in ${duration(ms)}.`,
@@ -62,9 +64,10 @@ async function markPosition(step: Step): Promise<Progress> {
   if (!primary) return noPrimary(database);
   const answer = await ask(step, primary, { ask: "mark", ...database.target });
   if (!answer.ok) return unanswered(answer);
-  return answer.value.isArchived
-    ? { state: "done", message: say("marked", primary), data: { mark: answer.value } }
-    : { state: "failed", message: say("not-archived", primary) };
+  if (answer.value.isArchived)
+    return { state: "done", message: say("marked", primary), data: { mark: answer.value } };
+  const isForeign = (await interruptibly(step, sources.backups.refresh(database.id))) === "foreign";
+  return { state: "failed", message: isForeign ? say("foreign") : say("not-archived", primary) };
 }
 
 function markOf({ job }: Step): Mark {
