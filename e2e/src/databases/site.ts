@@ -57,7 +57,7 @@ export function useMachines({ hasSecondPair = false, enrollsSecondPair = hasSeco
     await bootOnly(machines, [...Object.values(roles).flat(), controller]);
   }
   beforeAll(async () => {
-    const [file] = await Promise.all([buildPackage(), boot()]);
+    const [file] = await Promise.all([buildPackage(undefined, false), boot()]);
     installed.node = controller;
     built.packageFile = file;
     await Promise.all([
@@ -79,7 +79,7 @@ export function useMachines({ hasSecondPair = false, enrollsSecondPair = hasSeco
 
 /** Accepts what `init` proposes, and returns its output. */
 export async function init(flags = ""): Promise<string> {
-  const answers = ["", "", vip, "", "", pair.join(" "), "", address, "", "yes"];
+  const answers = ["", "", vip, "y", "2", pair.join(" "), witness, address, "n", "yes"];
   const output = await typed(`bulkhead init ${flags}`, { answers });
   await waitForHealthyPair();
   return output;

@@ -26,11 +26,11 @@ exec /usr/bin/dpkg-deb -Znone "$@"
 /** `program` gets the directory for the package as its last argument. Resolves with the package's path. */
 export async function buildPackage(
   program = [join(checkout, "scripts/package.ts"), "--out"],
+  isCompressed = process.env["BULKHEAD_LONG"] === "1",
 ): Promise<string> {
   mkdirSync(labData, { recursive: true });
   const directory = mkdtempSync(join(labData, "package-"));
-  if (process.env["BULKHEAD_LONG"] !== "1")
-    writeFileSync(join(directory, "dpkg-deb"), withoutCompression, { mode: 0o755 });
+  if (!isCompressed) writeFileSync(join(directory, "dpkg-deb"), withoutCompression, { mode: 0o755 });
   const env = { PATH: `${directory}:${process.env["PATH"]}` };
   await expectSuccess(runProgram(process.execPath, [...program, directory], env));
   return join(directory, readdirSync(directory).find((file) => file.endsWith(".deb")) ?? "");

@@ -71,13 +71,13 @@ beforeEach(() => {
 });
 
 describe("status", () => {
-  it("shows the servers and a connection string for each database", async () => {
+  it("shows the servers and a connection string for each database of an application", async () => {
     expect(await view()).toMatchObject({
       servers: [
         { node: "db-1", role: "primary", status: { version: "17.2" } },
         { node: "db-2", role: "replica", error: null },
       ],
-      connections: [{ uri: "postgresql://shop@10.77.0.50:5432/shop%27s" }, { database: "postgres" }],
+      connections: [{ uri: "postgresql://shop@10.77.0.50:5432/shop%27s" }],
       following: null,
       backup: null,
     });
