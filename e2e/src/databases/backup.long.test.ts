@@ -140,7 +140,7 @@ it("backs up after a failover, while the controller is down", async () => {
     /diff[^]*full|full[^]*diff/,
   );
   await sh(witness, "systemctl start bulkhead-backup-data-sql-diff.service");
-  expect((await labels()).length).toBe(before.length + 1);
+  await expect.poll(labels, patience).toHaveLength(before.length + 1);
   await sh(controller, "systemctl start bulkhead");
   await heal(primary);
   await protectedPair();

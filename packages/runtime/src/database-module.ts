@@ -4,7 +4,6 @@ import type { BundleSecrets, CommandResult, JournalPage, JournalQuery } from "@b
 import type { ModuleContext } from "./service-module.ts";
 
 export interface DatabaseContext extends Pick<ModuleContext, "node" | "clock" | "log" | "stateDir"> {
-  mayInstall: boolean;
   /** The root of the file system; `/` in production. */
   root: string;
 }

@@ -164,7 +164,6 @@ export class Agent {
         clock,
         log,
         stateDir: paths.moduleState("databases"),
-        mayInstall: options.mayInstall ?? false,
         root: paths.root,
       });
     this.#policies = new PolicyManager({

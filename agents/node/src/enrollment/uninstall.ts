@@ -95,7 +95,6 @@ function removeBackupUnits(paths: NodePaths, load: LoadDatabases): Promise<void>
     clock: systemClock,
     log: silentLogger,
     stateDir,
-    mayInstall: false,
     root: paths.root,
   };
   return lazyDatabases(load, context).apply(noPolicy);

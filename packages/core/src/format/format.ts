@@ -81,6 +81,11 @@ export function utcTime(at: number | Date): string {
   return `${new Date(at).toISOString().slice(0, 16).replace("T", " ")} UTC`;
 }
 
+/** For a point in a database's history, where a second matters. */
+export function utcSecond(at: number): string {
+  return `${new Date(at).toISOString().slice(0, 19).replace("T", " ")} UTC`;
+}
+
 /** First eight characters of a hash. */
 export function shortHash(hash: string): string {
   return hash.slice(0, 8);

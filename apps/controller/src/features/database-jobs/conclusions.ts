@@ -1,6 +1,6 @@
 /** Says what a finished job has left behind, and which step the admin takes next. */
 import { defineMessages, type Message, paragraph, render, shellWord, verbatim } from "@bulkhead/core/fleet";
-import { utcTime } from "@bulkhead/core/format";
+import { utcSecond } from "@bulkhead/core/format";
 import { describeAction } from "@bulkhead/core/problems";
 import type { JobRow } from "@bulkhead/db";
 import { systemEvent } from "../../base/audit-events.ts";
@@ -15,7 +15,7 @@ const again = ({ work }: JobInput, id: string): string =>
 const say = defineMessages({
   halted: (step: string) => `Halted at the step "${step}".`,
   restored: (id: string, at: number | null) =>
-    `${id} is restored to ${at === null ? "the end of its archive" : utcTime(at)}.`,
+    `${id} is restored to ${at === null ? "the end of its archive" : utcSecond(at)}.`,
   follows: (id: string) => `${id} follows its source with a new copy.`,
   "cut-over": (id: string) =>
     `${id} takes writes, and no longer follows its source. Point its clients at it, and keep the source from starting again.`,

@@ -7,6 +7,7 @@ import { interruptibly, type Progress, type Step } from "./step-runner.ts";
 import { inputOf } from "./stored-job.ts";
 
 const resendMs = 15_000;
+const firstChecksMs = 10_000;
 
 const say = defineMessages({
   "no-report": (pair: string) => `Pair ${pair} has no quorum, or its nodes are not reporting.`,
@@ -93,7 +94,13 @@ export function untilServing({ id }: Database, { group, primary, instances }: Li
 export async function bringOnline(step: Step): Promise<Progress> {
   const live = observe(step.sources, step.database);
   if (!live) return notReporting(step.database);
-  return live.group.isOrderedOffline ? await order(step, "online") : untilServing(step.database, live);
+  if (live.group.isOrderedOffline) return await order(step, "online");
+  const progress = untilServing(step.database, live);
+  // The node that starts first still sees its peer's former record, and advises a promotion that is not needed.
+  const isEarly = step.sources.clock.nowMs() - (step.row.startedAt ?? 0) < firstChecksMs;
+  return progress.state === "blocked" && isEarly
+    ? { state: "waiting", message: say("starting", step.database.id) }
+    : progress;
 }
 
 export async function followSource(step: Step): Promise<Progress> {

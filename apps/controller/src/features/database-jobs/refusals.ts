@@ -1,7 +1,7 @@
 /** Why a database job is not started. */
 import { managedDatabases } from "@bulkhead/core/fields";
 import { createRefusal, defineMessages, type Message, type Refusal, render } from "@bulkhead/core/fleet";
-import { utcTime } from "@bulkhead/core/format";
+import { utcSecond } from "@bulkhead/core/format";
 import { type Cure, cureBy, cureWith, showProblems } from "@bulkhead/core/problems";
 import { jobLabel, type LockHolder } from "../jobs/job-kind.ts";
 import { type Database, observe, type Sources } from "./database.ts";
@@ -64,7 +64,7 @@ export const objection = defineMessages({
     cure: "Start the source, or cut over to the current copy.",
   }),
   future: (at: number) => ({
-    reason: `${utcTime(at)} is in the future.`,
+    reason: `${utcSecond(at)} is in the future.`,
     cure: "Name an earlier time, or none for the end of the archive.",
   }),
   unconfirmed: (id: string) => ({

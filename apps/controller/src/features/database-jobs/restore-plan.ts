@@ -1,7 +1,7 @@
 /** Asks a node which backup a restore would start from, and says what the restore loses and keeps. */
 import type { RestorePlan } from "@bulkhead/api";
 import { defineMessages, render } from "@bulkhead/core/fleet";
-import { utcTime } from "@bulkhead/core/format";
+import { utcSecond } from "@bulkhead/core/format";
 import { followersOf } from "@bulkhead/core/mscs";
 import { askDatabase } from "../databases/ask.ts";
 import { type Database, observe, type Sources } from "./database.ts";
@@ -13,7 +13,7 @@ const say = defineMessages({
   loses: (id: string, at: number | null) =>
     at === null
       ? `Every database of ${id} goes back to the last commit in the archive. Commits that are not in the archive are lost.`
-      : `Every database of ${id} goes back to ${utcTime(at)}. All later commits are lost.`,
+      : `Every database of ${id} goes back to ${utcSecond(at)}. All later commits are lost.`,
   interrupts: (id: string, node: string) =>
     `${id} keeps running while the backup is restored on ${node}. Its clients are then disconnected while the data is switched.`,
   keeps: (dataDir: string) =>

@@ -1,6 +1,6 @@
 /** The `databaseJobs` part of the API context. */
 import type { DatabaseBackupView, DatabaseJobsContext, DatabaseTarget, Missing } from "@bulkhead/api";
-import { utcTime } from "@bulkhead/core/format";
+import { utcSecond } from "@bulkhead/core/format";
 import { defaultBackupDirectory, followersOf, judgeCutover } from "@bulkhead/core/mscs";
 import { repositoryIdOf } from "../backups/records.ts";
 import { askFollowers, isSourceWritable } from "./cutover.ts";
@@ -104,7 +104,7 @@ async function restore(
     () =>
       checkLock(options, database) ?? {
         work: "restore",
-        title: `Restore of ${id}${at === null ? "" : ` to ${utcTime(at)}`}`,
+        title: `Restore of ${id}${at === null ? "" : ` to ${utcSecond(at)}`}`,
         at,
         wasOffline: observe(options, database)?.group.isOrderedOffline === true,
         steps: restoreSteps(database, planned.node),

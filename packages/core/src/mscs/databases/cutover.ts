@@ -1,6 +1,6 @@
 /** Decides whether a pair that follows a source may start to take writes, and on which node. */
 import { defineMessages, formatList, type Message } from "../../fleet/index.ts";
-import { utcTime } from "../../format/format.ts";
+import { utcSecond } from "../../format/format.ts";
 import type { SourceFacts } from "./messages.ts";
 
 type Objection = Message<{ reason: string; cure: string }>;
@@ -10,7 +10,7 @@ const lost =
   "If the source is lost for good, make sure that it cannot start again, and declare it lost with --source-lost.";
 
 const lastCommit = ({ lastCommitAt }: Follower): string =>
-  lastCommitAt === null ? "" : ` Its last commit is from ${utcTime(lastCommitAt)}.`;
+  lastCommitAt === null ? "" : ` Its last commit is from ${utcSecond(lastCommitAt)}.`;
 
 const say = defineMessages({
   "no-follower": () => ({
