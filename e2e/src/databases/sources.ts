@@ -20,7 +20,8 @@ ${shopTables};`;
 export async function startSingleServer(): Promise<void> {
   await sh(
     "client",
-    `pg_dropcluster --stop 17 main; pg_createcluster 17 main -o listen_addresses=${singleServer} -o max_connections=120 -- --no-sync
+    `pg_dropcluster --stop 17 main; pg_createcluster 17 main -o max_connections=120 -- --no-sync
+    echo "listen_addresses = '${singleServer}'" >>/etc/postgresql/17/main/postgresql.conf
     cat >/etc/postgresql/17/main/pg_hba.conf; systemctl start postgresql@17-main`,
     access.join("\n"),
   );
