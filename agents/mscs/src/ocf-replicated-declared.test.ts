@@ -85,7 +85,8 @@ describe.skipIf(!canRunNodes)("what the fleet file declares", { timeout: 300_000
     await sql(nodes.outside, "INSERT INTO orders VALUES (2)");
     await afterChecks(rows).toEqual(["1 2", "1 2"]);
     expect(await shown("work_mem")).toEqual(["4MB", "4MB"]);
-    expect(await sql(nodes.outside, "SELECT count(*) FROM pg_replication_slots WHERE temporary")).toBe("2");
+    const slots = "SELECT count(*), bool_and(temporary) FROM pg_replication_slots";
+    await afterChecks(() => sql(nodes.outside, slots)).toBe("2|t");
   });
 
   it("is not promoted by force", async () => {

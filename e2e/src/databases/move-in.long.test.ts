@@ -42,14 +42,12 @@ it("names a wrong login and a wrong collation before anything is copied", async 
   await Promise.all([init(), startSingleServer()]);
   await trustShop(nodes);
   expect(await follow([singleServer], { secret: "wrong", exitCode: 1 })).toContain("password");
-  const collate = (version: string) =>
-    sh(
-      "client",
-      `psql -U postgres -c "UPDATE pg_database SET datcollversion = ${version} WHERE datname = 'shop'"`,
-    );
-  await collate("'2.17'");
-  expect(await follow([singleServer], { exitCode: 1 })).toContain("2.17");
-  await collate("pg_database_collation_actual_version(oid)");
+  for (const node of ["client", ...nodes]) await sh(node, "localedef -i en_US -f UTF-8 en_US.UTF-8");
+  const sorted =
+    "CREATE DATABASE sorted TEMPLATE template0 ENCODING UTF8 LOCALE 'en_US.UTF-8' COLLATION_VERSION '2.17'";
+  await sh("client", `systemctl restart postgresql@17-main; psql -U postgres -c "${sorted}"`);
+  expect(await follow([singleServer], { exitCode: 1 })).toContain("sorts with glibc 2.17");
+  await sh("client", "dropdb -U postgres sorted");
   expect(await Promise.all(nodes.map(keptData))).toEqual(["", ""]);
 });
 

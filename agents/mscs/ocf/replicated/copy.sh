@@ -98,7 +98,9 @@ copy_source() {
   reserve_room "${data%/*}" "${said##* }"
   note_copying
   forget_need
-  fill_copy "the source" as_user "$programs/pg_basebackup" -w -D "$fresh" -d "$primary_connection" --checkpoint=fast --no-manifest
+  in_background hold_source_wal is_copy_starting 9>&-
+  fill_copy "the source" as_user "$programs/pg_basebackup" -w -D "$fresh" -d "$primary_connection" --checkpoint=fast --no-manifest --no-sync
+  in_background hold_source_wal is_copy_replaying 9>&-
   (keep_own_settings && use_data "$fresh" && make_standby) || give_up "Cannot write to $fresh on $me. Check its disk."
   install_copy "the source"
 }
@@ -116,6 +118,8 @@ keep_own_settings() {
   done
   sync -f "$fresh"
 }
+
+is_copy_starting() { [ -d "$fresh" ] && [ ! -e "$fresh/backup_label" ]; }
 
 # install_copy ORIGIN
 install_copy() {

@@ -45,7 +45,7 @@ check_follower() {
     forget_detachment
     forget_need
     measure_source_lag
-  elif [ "$content" != standby ] || [ -e "$state/recopy" ] || { [ "$server" != recovering ] && has_been_detached 200; }; then
+  elif [ "$content" != standby ] || [ -e "$state/recopy" ] || { ! is_replaying_own_wal && has_been_detached 200; }; then
     [ -n "$unusable" ] || follow_in_background
     [ "$content" != standby ] && [ ! -s "$state/need" ] && following=copying || following=interrupted
   fi
@@ -54,6 +54,15 @@ check_follower() {
   is_startable || explain_unstartable
   report
   return "$success"
+}
+
+# A server asks the source only when it has replayed all that it has.
+is_replaying_own_wal() {
+  case "$server:$is_paused:$replay_wait" in
+    *:RecoveryRetrieveRetryInterval | *:RecoveryWalStream) return 1 ;;
+    recovering:* | readonly:f:*) ;;
+    *) return 1 ;;
+  esac
 }
 
 # A failure would only make Pacemaker ban the node, so it is reported and tried again.

@@ -21,6 +21,20 @@ END
   give_up "$me receives no WAL from the source: $(last_error). If that cannot be fixed, copy it again with: bulkhead database follow $(service_name)"
 }
 
+# hold_source_wal CONDITION: pg_basebackup's slot begins after its checkpoint, and ends long before the copy has replayed its own WAL. A
+# checkpoint in either gap, such as that of the peer's copy, would remove WAL that this node needs.
+hold_source_wal() {
+  {
+    echo "CREATE_REPLICATION_SLOT bulkhead_$(new_token) TEMPORARY PHYSICAL RESERVE_WAL;"
+    while sleep 2 && "$1"; do :; done
+  } | as_user "$programs/psql" -Xqw -d "$primary_connection replication=true"
+}
+
+is_copy_replaying() {
+  local shown
+  recall shown following && [ "$shown" = copying ]
+}
+
 # libpq has tried every host.
 connection_errors() {
   printf '%s\n' "$said" | sed 's/^.* failed: *//; /^[[:space:]]/d; /^password retrieved/d' | tr -s ' ' | sort -u | paste -sd ';' | sed 's/;/; /g'

@@ -111,11 +111,11 @@ export async function sourceFindings(machine: Machine, subject: Subject): Promis
           ? `In its pg_hba.conf, admit ${source.user} from both nodes to the database replication.`
           : "Raise max_wal_senders on the source.",
       ),
-    // Each node has one connection for the files and one for the WAL while it copies.
+    // Each node has one connection for the files, one for the WAL and one for a slot while it copies.
     facts.freeSenders > 0 &&
-      facts.freeSenders < 4 &&
+      facts.freeSenders < 6 &&
       warning(
-        `The source has ${facts.freeSenders} of ${facts.maxSenders} WAL senders free, and both nodes need 4 to copy it at once.`,
+        `The source has ${facts.freeSenders} of ${facts.maxSenders} WAL senders free, and both nodes need 6 to copy it at once.`,
         "Raise max_wal_senders on the source.",
       ),
     facts.tablespaces.length > 0 &&
