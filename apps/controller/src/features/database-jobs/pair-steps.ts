@@ -124,7 +124,10 @@ export function untilProtected({ sources, database }: Step): Progress {
     return obstacleAmong(live.instances) ?? { state: "waiting", message: say("starting", database.id) };
   const { node, role, replication, canBePromoted } = replica;
   if (role === "replica" && (replication === "copying" || replication === "catching-up"))
-    return { state: "busy", message: say("copying", [node], "primary") };
+    return {
+      state: "busy",
+      message: replication === "copying" ? say("copying", [node], "primary") : say("unprotected", node),
+    };
   const waiting: Progress = { state: "waiting", message: say("unprotected", node) };
   if (!canBePromoted) return obstacleAmong([replica]) ?? waiting;
   const { protection } =
