@@ -98,9 +98,9 @@ copy_source() {
   reserve_room "${data%/*}" "${said##* }"
   note_copying
   forget_need
-  in_background hold_source_wal is_copy_starting 9>&-
+  in_background hold_source_wal is_copy_starting
   fill_copy "the source" as_user "$programs/pg_basebackup" -w -D "$fresh" -d "$primary_connection" --checkpoint=fast --no-manifest --no-sync
-  in_background hold_source_wal is_copy_replaying 9>&-
+  in_background hold_source_wal is_copy_replaying
   (keep_own_settings && use_data "$fresh" && make_standby) || give_up "Cannot write to $fresh on $me. Check its disk."
   install_copy "the source"
 }

@@ -24,6 +24,8 @@ END
 # hold_source_wal CONDITION: pg_basebackup's slot begins after its checkpoint, and ends long before the copy has replayed its own WAL. A
 # checkpoint in either gap, such as that of the peer's copy, would remove WAL that this node needs.
 hold_source_wal() {
+  # It outlives the job, so it gives up the job's lock.
+  exec 9>&-
   {
     echo "CREATE_REPLICATION_SLOT bulkhead_$(new_token) TEMPORARY PHYSICAL RESERVE_WAL;"
     while sleep 2 && "$1"; do :; done
