@@ -38,22 +38,28 @@ export interface Commit {
   at: number;
 }
 
-/** Writes to the sources and to the pair during `work`. No acknowledged row may be lost, and they must never both take writes. */
-export async function whileMovingIn(sources: string[], work: () => Promise<void>): Promise<Commit[]> {
+/** Follows the sources, and writes to them and to the pair during `work`. No acknowledged row may be lost, and they must never both take writes. */
+export async function whileMovingIn(
+  sources: string[],
+  work: () => Promise<void>,
+  secret = password,
+): Promise<Commit[]> {
   const lines = async () =>
     (await sh("client", "cat /tmp/acknowledged"))
       .split("\n")
       .flatMap((line) => (line ? [line.split(" ")] : []));
   const start = (host: string) =>
     `systemd-run -q --collect --unit writer-${host} sh /tmp/application ${host}`;
-  const hosts = [...sources, address];
   await sh(
     "client",
-    `cat >/tmp/application; : >/tmp/acknowledged; ${hosts.map(start).join(";")}`,
+    `cat >/tmp/application; : >/tmp/acknowledged; ${sources.map(start).join(";")}`,
     application,
   );
   try {
     await expect.poll(async () => (await lines()).length, patience).toBeGreaterThan(20);
+    await follow(sources, { secret });
+    await awaitFollowers();
+    await sh("client", start(address));
     await work();
     await expect.poll(async () => (await lines()).at(-1)?.[1], patience).toBe(address);
   } finally {

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { trustShop } from "../replicated/admin.ts";
 import { nodes } from "../replicated/pair.ts";
 import { mutate, query } from "../system.ts";
-import { awaitFollowers, follow, whileMovingIn } from "./following.ts";
+import { whileMovingIn } from "./following.ts";
 import { finished, type Job, killController, powerCycle, reach, withOneWriter } from "./jobs.ts";
 import { init, useMachines } from "./site.ts";
 import { singleServer, startSingleServer, stopSingleServer } from "./sources.ts";
@@ -22,8 +22,6 @@ const cases = ["the controller", "the chosen node", "the other node"].flatMap((v
 it.each(cases)("continues after %s is killed in the step %s", async (victim, _, index) => {
   await startSingleServer();
   await whileMovingIn([singleServer], async () => {
-    await follow([singleServer]);
-    await awaitFollowers();
     await stopSingleServer();
     await withOneWriter(async () => {
       const request = { cluster: "data", group: "sql", isSourceLost: false };

@@ -53,8 +53,6 @@ it("names a wrong login and a wrong collation before anything is copied", async 
 
 it("moves in from a single server, once that has stopped cleanly", async () => {
   async function prepare() {
-    await follow([singleServer]);
-    await awaitFollowers();
     expect(await typed("bulkhead show data/sql")).toContain(singleServer);
     expect(await cutOver(1)).toContain("still takes writes");
     expect(await cutOver(1, "--source-lost")).toContain("still takes writes");
@@ -70,8 +68,6 @@ it("moves in from Patroni, and follows its switchover", async () => {
   await startPatroni();
   let leader = "";
   async function prepare() {
-    await follow(patroniMembers);
-    await awaitFollowers();
     await switchPatroniOver();
     await awaitFollowers();
     const roles = await patroniRoles();
@@ -100,20 +96,24 @@ it("follows another pair through its failover, and takes over when that site is 
     await typed("bulkhead database create old/main copier --replication"),
     /postgresql:\/\/\S+/,
   );
-  await whileMovingIn([source], async () => {
-    await follow([source], { secret: decodeURIComponent(new URL(uri).password) });
-    await awaitFollowers();
-    await lab({ verb: "kill", node: primary });
-    const [survivor = ""] = secondPair.filter((node) => node !== primary);
-    await expect.poll(() => sql(survivor, "INSERT INTO visits VALUES ('failed over', 1)"), patience).toBe("");
-    for (const node of nodes)
-      await expect.poll(() => sql(node, "TABLE visits"), patience).toBe("failed over|1");
-    // Following is asynchronous, so only an idle source can be lost without a commit.
-    await sh("client", `systemctl stop writer-${source}`);
-    const count = await sql(survivor, "SELECT count(*) FROM ledger");
-    await expect.poll(() => sql("db-1", "SELECT count(*) FROM ledger"), patience).toBe(count);
-    await lab({ verb: "kill", node: survivor });
-    expect(await cutOver(1)).toContain("cannot be reached");
-    await cutOver(0, "--source-lost");
-  });
+  await whileMovingIn(
+    [source],
+    async () => {
+      await lab({ verb: "kill", node: primary });
+      const [survivor = ""] = secondPair.filter((node) => node !== primary);
+      await expect
+        .poll(() => sql(survivor, "INSERT INTO visits VALUES ('failed over', 1)"), patience)
+        .toBe("");
+      for (const node of nodes)
+        await expect.poll(() => sql(node, "TABLE visits"), patience).toBe("failed over|1");
+      // Following is asynchronous, so only an idle source can be lost without a commit.
+      await sh("client", `systemctl stop writer-${source}`);
+      const count = await sql(survivor, "SELECT count(*) FROM ledger");
+      await expect.poll(() => sql("db-1", "SELECT count(*) FROM ledger"), patience).toBe(count);
+      await lab({ verb: "kill", node: survivor });
+      expect(await cutOver(1)).toContain("cannot be reached");
+      await cutOver(0, "--source-lost");
+    },
+    new URL(uri).password,
+  );
 });
