@@ -28,6 +28,7 @@ name_source() {
 check_follower() {
   recall following following || following=copying
   set_replication ''
+  forget_standby_state
   carry_out_rules answer
   if is_job_running; then
     ! is_our_server || read_standby_status
