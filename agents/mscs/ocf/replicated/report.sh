@@ -74,7 +74,8 @@ report() {
   show bulkhead-loss "$loss"
   note='' older=''
   for previous in "$data".old-*; do
-    [ -d "$previous" ] || continue
+    # A name that ends in Z is from a job, which has told the admin about it.
+    [ -d "$previous" ] && [ "${previous%Z}" = "$previous" ] || continue
     [ -z "$note" ] || older=", and older data beside it"
     note="The previous data of $me is kept in $previous$older. It may contain commits that the primary lacks. Remove it when you no longer need it."
   done
