@@ -27,14 +27,14 @@ export async function untilIdle(): Promise<void> {
   await until("all jobs to end", isIdle, 300_000);
 }
 
-/** Resolves with the name of the running step, once it is this one or a later one. Null if the job has ended. */
+/** Resolves with the name of the current step, once it is this one or a later one. Null if the job has ended. */
 export async function reach(id: string, index: number): Promise<string | null> {
   const hasBegun = async () => {
     const job = await query<Job>("jobs.get", { id });
     return job.finishedAt !== null || job.steps[index]?.state !== "pending" ? job : null;
   };
   const { steps } = await until(`step ${index + 1}`, hasBegun, 400_000);
-  return steps.find(({ state }) => state === "running")?.name ?? null;
+  return steps.find(({ state }) => state !== "done" && state !== "skipped")?.name ?? null;
 }
 
 export async function killController(): Promise<void> {

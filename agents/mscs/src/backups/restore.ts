@@ -86,7 +86,7 @@ export async function prepareRestore(
       ? "A WAL segment is missing or damaged"
       : "A WAL segment is missing, or the archive has no commit after that time";
   throw new Error(
-    `The WAL doesn't lead from the backup ${backup.label} to the target. ${cause}. Choose an earlier time. ${failures[0]}`,
+    `The WAL doesn't lead from the backup ${backup.label} to the target. ${cause}. Check that archiving works, or choose an earlier time. ${failures[0]}`,
   );
 }
 

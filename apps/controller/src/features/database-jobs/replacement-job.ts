@@ -28,9 +28,11 @@ import { dataOf, hasBegun, inputOf, type JobInput, replacingWork, stepOf, suffix
 import { cleanUpTimeoutMs, runTask, stopTask } from "./tasks.ts";
 
 const cleanUpMs = 60_000;
+const failoverMs = 60_000;
 
 const say = defineMessages({
   archived: (node: string) => `The archive has all WAL of ${node}.`,
+  "awaits-primary": () => "Waiting for a primary to archive its latest WAL.",
   "not-archived": () => "No primary has archived its latest WAL, so the restore uses the archive as it is.",
   switching: (id: string) => ({
     reason: `The data of ${id} is being switched, and stopping now would leave it offline.`,
@@ -45,15 +47,20 @@ export function isReplacement({ kind, input }: JobRow): boolean {
   return kind === "database" && replacingWork.some((work) => work === (input as JobInput | null)?.work);
 }
 
-/** Never fails, because a restore is needed most when the primary is gone. */
+/** Never fails, because a restore is needed most when the primary is gone. It waits for a failover, whose winner has the same WAL. */
 async function archive(step: Step): Promise<Progress> {
-  const { sources, database } = step;
+  const { sources, database, row } = step;
   const skipped: Progress = { state: "skipped", message: say("not-archived") };
-  const primary = observe(sources, database)?.primary;
-  if (!primary || sources.backups.stateOf(database.id) === "foreign") return skipped;
-  const answer = await ask(step, primary, { ask: "mark", ...database.target });
-  return answer.ok && answer.value.isArchived
-    ? { state: "done", message: say("archived", primary) }
+  if (sources.backups.stateOf(database.id) === "foreign") return skipped;
+  const live = observe(sources, database);
+  const primary = live?.primary;
+  const answer = primary && (await ask(step, primary, { ask: "mark", ...database.target }, markTimeoutMs));
+  if (answer && answer.ok)
+    return answer.value.isArchived ? { state: "done", message: say("archived", primary) } : skipped;
+  const mayReturn = primary || !live || live.instances.some(({ canBePromoted }) => canBePromoted);
+  const isPatient = sources.clock.nowMs() - (row.startedAt ?? 0) < failoverMs;
+  return mayReturn && isPatient && !live?.group.isOrderedOffline
+    ? { state: "blocked", message: say("awaits-primary") }
     : skipped;
 }
 
