@@ -54,8 +54,8 @@ async function archive(step: Step): Promise<Progress> {
   if (sources.backups.stateOf(database.id) === "foreign") return skipped;
   const live = observe(sources, database);
   const primary = live?.primary;
-  const answer = primary && (await ask(step, primary, { ask: "mark", ...database.target }, markTimeoutMs));
-  if (answer && answer.ok)
+  const answer = primary ? await ask(step, primary, { ask: "mark", ...database.target }) : null;
+  if (answer?.ok)
     return answer.value.isArchived ? { state: "done", message: say("archived", primary) } : skipped;
   const mayReturn = primary || !live || live.instances.some(({ canBePromoted }) => canBePromoted);
   const isPatient = sources.clock.nowMs() - (row.startedAt ?? 0) < failoverMs;
