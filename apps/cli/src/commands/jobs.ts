@@ -19,7 +19,7 @@ export function addJobs(program: Command, session: Session): void {
   const jobs = program
     .command("jobs")
     .description(
-      "list running and recent jobs: deployments, key rotations, agent updates, patch runs and drills",
+      "list running and recent jobs, such as deployments, agent updates, patch runs, drills and restores",
     )
     .option(
       "--limit <count>",

@@ -9,8 +9,8 @@ import { type Conclusion, type FinalState, hasFailed } from "../jobs/job-kind.ts
 import { jobMessage } from "../jobs/messages.ts";
 import { hasBegun, inputOf, type JobInput, stepOf, suffixOf } from "./stored-job.ts";
 
-const again = ({ work }: JobInput, id: string): string =>
-  `bulkhead database ${shellWord(work)} ${shellWord(id)}`;
+const again = ({ work, at }: JobInput, id: string): string =>
+  `bulkhead database ${shellWord(work)} ${shellWord(id)}${work === "restore" ? ` --to ${shellWord(at ? new Date(at).toISOString() : "latest")}` : ""}`;
 
 const say = defineMessages({
   halted: (step: string) => `Halted at the step "${step}".`,

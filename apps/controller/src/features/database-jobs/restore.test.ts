@@ -88,12 +88,17 @@ it.each([
   [
     "Restore the backup on db-1",
     "db-1",
-    /is unchanged\. To try again, run bulkhead database restore data\/sql\./,
+    /is unchanged\. To try again, run bulkhead database restore data\/sql --to 1970-01-01T00:00:05\.000Z\./,
     false,
   ],
   ["Finish the recovery", "db-1", /is unchanged/, false],
   ["Set the data aside on db-2", "db-2", /No data was deleted.* Keep data\/sql offline/, true],
-  ["Switch to the restored data on db-1", "db-1", /run bulkhead database restore data\/sql again/, true],
+  [
+    "Switch to the restored data on db-1",
+    "db-1",
+    /run bulkhead database restore data\/sql --to \S+ again/,
+    true,
+  ],
   ["Bring the database online", "db-1", /is replaced, but .* bulkhead mscs online/, false],
   ["Wait until the pair is protected", "db-2", /is restored to .* not protected yet/, false],
 ])("halts at %s if %s stays down, and names the next step", async (...[name, node, next, isOffline]) => {
