@@ -55,7 +55,7 @@ async function archive(step: Step): Promise<Progress> {
   const live = observe(sources, database);
   const primary = live?.primary;
   const answer = primary ? await ask(step, primary, { ask: "mark", ...database.target }) : null;
-  if (answer?.ok)
+  if (primary && answer?.ok)
     return answer.value.isArchived ? { state: "done", message: say("archived", primary) } : skipped;
   const mayReturn = primary || !live || live.instances.some(({ canBePromoted }) => canBePromoted);
   const isPatient = sources.clock.nowMs() - (row.startedAt ?? 0) < failoverMs;
