@@ -4,7 +4,7 @@ import { parseDocument } from "yaml";
 import { snapshot, waitForHealthyPair } from "../fleet.ts";
 import { sh, witness } from "../machines/first-site.ts";
 import { enrollAsPrinted, installController } from "../machines/installed.ts";
-import { uninstall, waitUntilOnline } from "../machines/steps.ts";
+import { waitUntilOnline } from "../machines/steps.ts";
 import { commits, rows, trustShop } from "../replicated/admin.ts";
 import { heal, nodes, patience, protectedPair, sql } from "../replicated/pair.ts";
 import { installed, lab, query } from "../system.ts";
@@ -160,7 +160,10 @@ it("announces an unreachable repository, and catches up afterward", async () => 
 
 it("restores on new machines with only the repository and its key", async () => {
   for (const node of [controller, ...nodes]) await lab({ verb: "kill", node });
-  await Promise.all([installController("client", built.packageFile), uninstall(witness)]);
+  await Promise.all([
+    installController("client", built.packageFile),
+    sh(witness, "bulkhead-agent uninstall --force"),
+  ]);
   installed.node = "client";
   await Promise.all([
     ...secondPair.map((node) => enrollAsPrinted("client", node, "postgresql")),
