@@ -1,7 +1,6 @@
 /** Drives the console's page of the lab's replicated database in a browser. */
-import { randomUUID } from "node:crypto";
 import { expect as baseExpect, chromium, type Locator, type Page } from "@playwright/test";
-import { inNode, mutate, query, url } from "../system.ts";
+import { inNode, query, url } from "../system.ts";
 import { patience, protectedPair, sql } from "./pair.ts";
 
 const expect = baseExpect.configure({ timeout: 30_000 });
@@ -26,7 +25,7 @@ export async function driveDatabasePage(): Promise<void> {
     const page = await browser.newPage({ baseURL: url, viewport: { width: 1440, height: 900 } });
     const errors: string[] = [];
     page.on("pageerror", ({ message }) => errors.push(`${page.url()}: ${message}`));
-    await joinAsAdmin(page);
+    await createAdmin(page);
     await readPage(page);
     await createDatabase(page);
     await changeSetting(page);
@@ -40,13 +39,12 @@ export async function driveDatabasePage(): Promise<void> {
   }
 }
 
-async function joinAsAdmin(page: Page): Promise<void> {
-  const email = `${randomUUID()}@database.example.org`;
-  const invitation = new URL((await mutate<{ url: string }>("people.invite", { email, role: "admin" })).url);
-  await page.goto(`${invitation.pathname}${invitation.search}${invitation.hash}`);
+async function createAdmin(page: Page): Promise<void> {
+  await page.goto(`/setup${new URL(process.env["BULKHEAD_SETUP_URL"] ?? "").search}`);
+  await page.getByLabel("Email address").fill("dana@example.org");
   await page.getByLabel("Name").fill("Dana Database");
   await page.getByLabel("Password").fill("a replica is no backup");
-  await page.getByRole("button", { name: /^Create (account|administrator)$/ }).click();
+  await page.getByRole("button", { name: "Create administrator" }).click();
   await expect(page.getByRole("heading", { name: "Overview" })).toBeVisible();
 }
 
