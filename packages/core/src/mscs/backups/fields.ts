@@ -221,7 +221,7 @@ function backupText(backup: IntentOf<typeof backupFields>): string {
     ? `${s3.endpoint}/${s3.bucket}${directory ?? ""} (${[s3.region, s3.accessKey, s3.secretKey, s3.caFile].filter(Boolean).join(", ")})`
     : (directory ?? defaultBackupDirectory);
   const tests = testEveryDays === 0 ? "tested on request" : `tested every ${testEveryDays} days`;
-  return `by ${machine} in ${place}${named}, encrypted with ${encryptionKey}, daily at ${dailyAt}, kept for ${keepDays} days, ${tests}, ${age}`;
+  return `backups by ${machine} in ${place}${named}, encrypted with ${encryptionKey}, daily at ${dailyAt}, kept for ${keepDays} days, ${tests}, ${age}`;
 }
 
 export const backupField = {
