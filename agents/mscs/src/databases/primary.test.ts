@@ -57,7 +57,7 @@ describe.skipIf(!canRunPostgres)("a primary", () => {
   });
 
   it("needs no restart for a setting that was declared and withdrawn", async () => {
-    const settings = { "app.note": "x", Max_Connections: "50", work_mem: "8MB" };
+    const settings = { "app.note": "plain", Max_Connections: "50", work_mem: "8MB" };
     for (const [more, pending] of [
       [{ max_prepared_transactions: "5" }, ["max_connections", "max_prepared_transactions"]],
       [{}, ["max_connections"]],
