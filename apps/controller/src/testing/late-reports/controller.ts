@@ -126,7 +126,7 @@ export async function startModelController(
     secrets: { namedSecrets: { valuesOn: () => [], withoutLiterals: (_: null, part: object) => part } },
     serviceHistory: { periods: { around: async () => [], recorded: async () => new Map() } },
     pools: { support: () => "no-pools", withNames: (act: object) => act },
-    backups: { withBackups: (services: object) => services },
+    backups: { isExpected: () => false, withBackups: (services: object) => services },
     deployments: { rollouts: { isBusy: () => false } },
     keyRotation: { rotations: { view: nothing } },
     agentUpdates: { updates: { view: nothing } },
