@@ -93,7 +93,8 @@ compare_history() {
     compare_timelines
   elif [ "$standing" = replica ]; then
     is_detached=yes
-    find_missing_wal
+    # That check would postpone the admin's request, and nothing starts this job again for a replica that streams.
+    [ -e "$state/recopy" ] || find_missing_wal
   fi
 }
 
