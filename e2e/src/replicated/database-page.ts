@@ -1,7 +1,8 @@
 /** Drives the console's page of the lab's replicated database in a browser. */
 import { expect as baseExpect, chromium, type Locator, type Page } from "@playwright/test";
 import { inNode, query, url } from "../system.ts";
-import { patience, protectedPair, sql } from "./pair.ts";
+import { asAdmin } from "./admin.ts";
+import { nodes, patience, protectedPair, sql } from "./pair.ts";
 
 const expect = baseExpect.configure({ timeout: 30_000 });
 const slow = { timeout: patience.timeout };
@@ -66,6 +67,12 @@ async function readPage(page: Page): Promise<void> {
 
 async function createDatabase(page: Page): Promise<void> {
   const [name, dialog] = [`app_${Date.now()}`, page.getByRole("dialog")];
+  // The lab admits only the shop. The role postgresql adds this line.
+  for (const node of nodes)
+    await asAdmin(
+      node,
+      "echo 'host all all samenet scram-sha-256' >>$etc/pg_hba.conf; pg_ctl -s -D $data reload",
+    );
   await page.goto(servicePath);
   await button(page, "Create database").click();
   await dialog.getByLabel("Name", { exact: true }).fill(name);
