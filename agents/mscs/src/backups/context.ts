@@ -1,4 +1,4 @@
-/** What the backups need from the node agent, and where they keep their files. */
+/** The context that the node agent gives the backups, and the paths of their files. */
 import type { Repository } from "@bulkhead/core/fleet";
 import { declaredDirectory } from "@bulkhead/core/mscs";
 import type { NodePolicy } from "@bulkhead/core/plan";

@@ -76,7 +76,7 @@ export async function planRestore(
     throw new Error(
       "The database has tablespaces, which Bulkhead cannot set aside. Restore it with pgBackRest: see docs/guides/pgbackrest.md.",
     );
-  // What an earlier attempt has staged is removed first, and then the room is checked.
+  // If an earlier attempt has left a copy, the free space is checked later, after that copy has been removed.
   if (!(await exists(stanza.run, join(stagingOf(data), "data"))))
     await checkRoom(dirname(data), choice.backup.bytes);
   return choice;

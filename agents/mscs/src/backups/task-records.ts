@@ -7,7 +7,7 @@ import type { BackupPaths, Installation } from "./context.ts";
 
 const keptMs = 30 * 86_400_000;
 
-/** What a task needs from the policy. It is recorded once, because a data directory cannot be located while it is replaced. */
+/** A task's parameters from the policy. They are recorded once, because a data directory cannot be located while it is replaced. */
 export interface TaskPlace {
   /** Tasks with the same unit run one after the other. */
   unit: string;

@@ -1,4 +1,4 @@
-/** What `bulkhead-agent` and the daemon exchange on the local socket. */
+/** The messages between `bulkhead-agent` and the daemon on the local socket. */
 import * as z from "zod";
 
 export const localRequest = z.discriminatedUnion("verb", [

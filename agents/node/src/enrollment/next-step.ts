@@ -1,4 +1,4 @@
-/** What the admin does after a machine has enrolled. */
+/** The admin's next step after a machine has enrolled. */
 import { type MachineRole, shellWord } from "@bulkhead/core/fleet";
 import type { EnrollResponse } from "@bulkhead/protocol";
 

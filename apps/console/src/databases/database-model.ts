@@ -13,7 +13,7 @@ export function databaseOf(pair: MscsCluster | undefined, group: string): Replic
   return pair && groupPolicy(pair, group)?.resources.find((one) => one.type === "replicatedPostgresql");
 }
 
-/** What Logs opens: the log of the group's PostgreSQL, or else that of the service's first unit. */
+/** The target of Logs: the log of the group's PostgreSQL, or else that of the service's first unit. */
 export function logNameOf(
   pair: MscsCluster | undefined,
   { name, units }: Pick<Service, "name" | "units">,

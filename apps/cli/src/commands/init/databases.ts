@@ -1,4 +1,4 @@
-/** What `bulkhead init` adds to a new PostgreSQL service: the application's database, and backups. */
+/** Adds the application's database and backups to a new PostgreSQL service in `bulkhead init`. */
 
 import type { CreatedDatabase, DatabaseTarget, JobView } from "@bulkhead/api";
 import { databasePath, withBackups, witnessOf } from "@bulkhead/core/draft/database-edits";
