@@ -161,6 +161,14 @@ export const ruleFields = [
     empty: "none",
     later: "the units of port rules",
   },
+  {
+    name: "reloadOnDrain",
+    title: "Reload on drain",
+    help: "While a host drains, its agent reloads the server unit. nginx, Apache and HAProxy then close kept connections between requests.",
+    kind: "flag",
+    ...defaultsTo(false),
+    later: true,
+  },
   probeField,
   probesField,
   hooksField,
@@ -171,7 +179,7 @@ export const ruleShape = {
   kind: "object",
   plural: "port rules",
   fields: ruleFields,
-  check: checkProbes,
+  check: (rule: WrittenRule): Message<FieldError>[] => [...checkProbes(rule), ...checkReload(rule)],
 } as const satisfies Shape;
 
 function checkVip(text: string): FieldError[] {
@@ -199,6 +207,12 @@ const say = defineMessages({
     about: ["both"],
     message: "a rule cannot have both probe and probes",
     cure: "Move the probe into the list under probes.",
+  }),
+  "reload-without-service": () => ({
+    path: ["reloadOnDrain"],
+    about: ["reload"],
+    message: "reloadOnDrain needs a systemd service to reload",
+    cure: "Name the rule's server, for example unit: nginx.service.",
   }),
   "probes-port-0": (path: Path) => ({
     path,
@@ -242,6 +256,13 @@ interface WrittenRule {
   protocol: string;
   probe?: WrittenProbe;
   probes?: WrittenProbe[];
+  unit?: string | null;
+  reloadOnDrain?: boolean;
+}
+
+/** systemd cannot reload a socket. */
+function checkReload({ unit, reloadOnDrain }: WrittenRule): Message<FieldError>[] {
+  return reloadOnDrain && (!unit || unit.endsWith(".socket")) ? [say("reload-without-service")] : [];
 }
 
 function checkProbes(rule: WrittenRule): Message<FieldError>[] {
