@@ -9,7 +9,7 @@ export interface Grant {
 }
 
 /** All other permissions apply to the whole fleet, so a limited role never has them. */
-const limitable: readonly Permission[] = ["see", "operate", "deploy", "readLog", "exportLog"];
+const limitable: readonly Permission[] = ["see", "release", "operate", "deploy", "readLog", "exportLog"];
 
 export function allows({ role, clusters }: Grant, permission: Permission): boolean {
   return may(role, permission) && (clusters === null || limitable.includes(permission));

@@ -15,7 +15,8 @@ it("gives each role its permissions", () => {
   expect(Object.fromEntries(roleIds.map((id) => [id, roles[id].may.join(" ")]))).toEqual({
     viewer: "see",
     auditor: "see readLog exportLog",
-    operator: "see operate readLog",
+    releaser: "see release",
+    operator: "see release operate readLog",
     admin: Object.keys(permissions).join(" "),
   });
 });

@@ -3,6 +3,7 @@
 /** Each description completes the phrase "is allowed to". */
 export const permissions = {
   see: "view the fleet, its plans, deployments and incidents",
+  release: "release versions of an application, and read the output of releases",
   operate:
     "run commands on hosts, pairs and groups, read nodes' logs, validate pairs, patch machines, run drills, acknowledge incidents, and schedule maintenance windows",
   deploy: "plan and deploy fleet files, and rotate heartbeat keys",
@@ -30,15 +31,31 @@ export const roles = {
     text: "Can view the fleet, and read and export the audit log.",
     may: ["see", "readLog", "exportLog"],
   },
+  releaser: {
+    title: "Releaser",
+    text: "Can view the fleet, and start and cancel releases.",
+    may: ["see", "release"],
+  },
   operator: {
     title: "Operator",
-    text: "Can run commands on hosts, pairs and groups, read nodes' logs, validate pairs, patch machines, run drills, acknowledge incidents, and schedule maintenance windows.",
-    may: ["see", "operate", "readLog"],
+    text: "Can run commands on hosts, pairs and groups, read nodes' logs, validate pairs, patch machines, start releases, run drills, acknowledge incidents, and schedule maintenance windows.",
+    may: ["see", "release", "operate", "readLog"],
   },
   admin: {
     title: "Admin",
     text: "Has full access, including deploying, enrolling nodes, and managing people and API tokens.",
-    may: ["see", "operate", "deploy", "enrol", "people", "readLog", "exportLog", "sendLog", "sendAlerts"],
+    may: [
+      "see",
+      "release",
+      "operate",
+      "deploy",
+      "enrol",
+      "people",
+      "readLog",
+      "exportLog",
+      "sendLog",
+      "sendAlerts",
+    ],
   },
 } as const satisfies Record<string, Role>;
 export type RoleId = keyof typeof roles;
