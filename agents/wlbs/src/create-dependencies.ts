@@ -2,7 +2,7 @@
 
 import { solicit } from "@bulkhead/net/solicit";
 import { ConnectionReader, forgetNeighbors, readForwardedPorts, readNeighbors } from "@bulkhead/nft";
-import { createHookLauncher, runCommand, systemClock } from "@bulkhead/runtime";
+import { createHookLauncher, runCommand, runWithLongTimeout, systemClock } from "@bulkhead/runtime";
 import { ListenerCache, readUnaccepted } from "@bulkhead/runtime/probes";
 import type { WlbsDependencies } from "./dependencies.ts";
 import { DriverThread } from "./driver/driver-thread.ts";
@@ -10,6 +10,7 @@ import { ping } from "./link/ping.ts";
 import { startMetricsServer } from "./metrics/metrics-server.ts";
 import { runCheck } from "./probes/run-check.ts";
 import { raiseThreadPriority } from "./process-priority.ts";
+import { reloadUnit } from "./reloads/reload-unit.ts";
 
 /** `program` is the entry point of the driver's thread. */
 export function createDependencies(program: URL): WlbsDependencies {
@@ -31,6 +32,7 @@ export function createDependencies(program: URL): WlbsDependencies {
     ping: (address) => ping(hookLauncher, address),
     solicit,
     hookLauncher,
+    reloadUnit: (unit) => reloadUnit(unit, runWithLongTimeout),
     startMetricsServer,
   };
 }

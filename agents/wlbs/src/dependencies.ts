@@ -47,6 +47,8 @@ export interface WlbsDependencies {
   /** Makes the kernel ask for the MAC of an IPv4 address. */
   solicit(address: string): void;
   hookLauncher: HookLauncher;
+  /** Returns why the reload failed, or null. Never rejects. */
+  reloadUnit: (unit: string) => Promise<string | null>;
   /** Never rejects. */
   startMetricsServer(
     endpoint: MetricsAddress,

@@ -27,6 +27,7 @@ import { ReceptionWatch } from "./link/reception-watch.ts";
 import { ClientWatch } from "./probes/client-watch.ts";
 import { ListenerWatch } from "./probes/listener-watch.ts";
 import { ProbeRunner } from "./probes/probe-runner.ts";
+import { DrainReloader } from "./reloads/drain-reloader.ts";
 import { StateStore } from "./state-store.ts";
 import { TrafficTotals } from "./traffic.ts";
 
@@ -58,6 +59,7 @@ export class WlbsHost {
   readonly #driver: SupervisedDriver;
   readonly #probes: ProbeRunner;
   readonly #hooks: HookRunner;
+  readonly #reloads: DrainReloader;
   readonly #listeners: ListenerWatch;
   readonly #clients: ClientWatch;
   readonly #link: ReceptionWatch;
@@ -107,6 +109,7 @@ export class WlbsHost {
       },
     );
     this.#hooks = new HookRunner(context, dependencies.hookLauncher);
+    this.#reloads = new DrainReloader(context, dependencies.reloadUnit);
     this.#listeners = new ListenerWatch(dependencies, clock);
     this.#clients = new ClientWatch(clock);
     this.#link = new ReceptionWatch({
@@ -155,6 +158,7 @@ export class WlbsHost {
     const rules = resolveSecrets(policy.rules, secrets);
     this.#probes.use(rules, { dedicatedIp: me.dedicatedIp, vip: policy.vips[0]?.address ?? "" });
     this.#hooks.use(policy, secrets);
+    this.#reloads.use(policy);
     const { clock, log } = this.#context;
     const run = (): Promise<void> => this.#sample();
     this.#loop ??= startTaskLoop({ name: "wlbs-sample", clock, log, periodMs: samplePeriodMs, run });
@@ -178,6 +182,7 @@ export class WlbsHost {
       findings: [
         ...machine.findings.filter((one) => !this.#isOnTrial || !isConflict(one)),
         ...this.#hooks.problems(),
+        ...this.#reloads.problems(),
       ],
       lastError:
         this.#driver.problem ??
@@ -320,6 +325,7 @@ export class WlbsHost {
   }
 
   #onChange(): void {
+    this.#reloads.observe(() => this.status());
     const status = this.#hooks.hasRules ? this.status() : null;
     // keepalived is taking over, and a hook must not stop the server that it needs.
     if (this.#isOnTrial && (status?.state === "draining" || status?.state === "stopped"))

@@ -67,6 +67,8 @@ export interface TestHost {
   service: { outcome: CheckOutcome };
   /** The hooks that have started. Each takes `takesMs`, prints `output`, and then fails with `failure` if that is set. */
   hooks: { runs: HookRun[]; takesMs: number; output: string; failure: string | null; isRestarting: boolean };
+  /** The units that were reloaded. Each reload fails with `failure` if that is set. */
+  reloads: { units: string[]; failure: string | null };
   /** Freezes the process: no timers fire and nothing is sent or received. Its kernel keeps running. */
   freeze(): void;
   status(): WlbsStatus;
@@ -125,6 +127,7 @@ export class TestCluster {
     const link: Link = { up: true, mac: "02:00:00:00:00:01" };
     const service = { outcome: { ok: true, text: "connection accepted", refused: false } as CheckOutcome };
     const hooks: TestHost["hooks"] = { runs: [], takesMs: 10, output: "", failure: null, isRestarting: true };
+    const reloads: TestHost["reloads"] = { units: [], failure: null };
     const skew = { ms: 0 };
     let isFrozen = false;
     const freeze = (): void => {
@@ -183,6 +186,10 @@ export class TestCluster {
           }),
         isRestarting: async () => hooks.isRestarting,
       },
+      reloadUnit: async (unit) => {
+        reloads.units.push(unit);
+        return reloads.failure;
+      },
       startMetricsServer: async () => ({ port: null, close: async () => undefined }),
     };
     const stateDir = join(this.#directory, node);
@@ -192,7 +199,7 @@ export class TestCluster {
       if (report.service !== "wlbs") throw new Error("not a WLBS report");
       return report.wlbs;
     };
-    return { module, kernel, warnings, link, service, hooks, skew, status, freeze };
+    return { module, kernel, warnings, link, service, hooks, reloads, skew, status, freeze };
   }
 
   async started(node: string, bundleSecrets = secrets, policyToApply = nodePolicy): Promise<TestHost> {

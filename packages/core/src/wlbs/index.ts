@@ -17,6 +17,7 @@ export { checkPorts } from "./check-ports.ts";
 export * from "./client-evidence.ts";
 export * from "./commands.ts";
 export * from "./data-plane-backend.ts";
+export * from "./drain-reloads.ts";
 export * from "./fields.ts";
 export { bucketOf, type Client, connectionKey, KEY_COUNT, keyAffinity } from "./hash/bucket.ts";
 export { type Hook, hookFields, hookText } from "./hook-fields.ts";

@@ -30,6 +30,13 @@ export const findingCodes = {
     causes: "The program exited with an error, reached its time limit, or could not be started.",
     fix: "Read its output in the agent's log, and correct the program. `bulkhead wlbs reload` clears the problem, and runs the hook again if the host is still in that state.",
   },
+  "reload-failed": {
+    title: "A server cannot be reloaded during a drain",
+    severity: "warn",
+    impact: "Kept connections stay open, so a drain of the host can last until its time limit.",
+    causes: "The unit has no reload command or is not running, or the server's configuration is invalid.",
+    fix: "Make `systemctl reload UNIT` work on the host, or remove `reloadOnDrain` from the rule. `bulkhead wlbs reload` clears the problem.",
+  },
   "no-interface": {
     title: "A host's network interface is missing",
     severity: "warn",

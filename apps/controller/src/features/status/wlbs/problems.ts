@@ -37,7 +37,7 @@ function creatorFor({ name }: Cluster, node: string): Create {
 export function findingProblem(cluster: string, finding: ClusterFinding): Problem {
   const { kind, text: message, cure, evidence, since, hosts: nodes } = finding;
   const reloads = nodes.map((host): FixAction => ({ kind: "host", verb: "reload", cluster, host }));
-  const fix = kind === "hook-failed" ? withActions(cure, reloads) : { fix: cure };
+  const fix = kind === "hook-failed" || kind === "reload-failed" ? withActions(cure, reloads) : { fix: cure };
   const severity = isHostFailure(kind) ? "warn" : finding.severity;
   const details = { key: findingKey(finding), severity, message, ...fix, evidence, since, nodes };
   return createProblem(
