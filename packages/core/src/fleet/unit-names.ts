@@ -15,5 +15,12 @@ export function isServerUnit(unit: string): boolean {
   return /^\w[\w.:@-]{0,119}(?<!@|\.slice)\.(service|socket)$/.test(name) && !reservedUnits.test(name);
 }
 
+/** Whether a worker may name the unit. Bulkhead stops a worker's unit on all other hosts, so the machine must not depend on it. */
+export function isWorkerUnit(unit: string): boolean {
+  const service = fullUnitName(unit).replace(/\.timer$/, ".service");
+  const isEssential = /^(bulkhead-|systemd-|(dbus|sshd?|networking|NetworkManager)\.service$)/.test(service);
+  return service.endsWith(".service") && isServerUnit(service) && !isEssential;
+}
+
 export const backupUnit = (stanza: string, type: string): string =>
   `bulkhead-backup-${stanza}-${type}.service`;

@@ -12,7 +12,14 @@ import type {
   WitnessPolicy,
 } from "../fleet/index.ts";
 import type { MscsPolicy, pairFields } from "../mscs/index.ts";
-import type { clusterFields, hostFields, KeepalivedFacts, ruleFields, WlbsPolicy } from "../wlbs/index.ts";
+import type {
+  clusterFields,
+  hostFields,
+  KeepalivedFacts,
+  ruleFields,
+  WlbsPolicy,
+  workerFields,
+} from "../wlbs/index.ts";
 import type { DeployedAddresses } from "./static-addresses.ts";
 
 /** The parsed fleet file with its defaults filled in. Keys are names. */
@@ -24,6 +31,7 @@ export interface Intent {
 export interface WlbsIntent extends IntentOf<typeof clusterFields> {}
 export interface HostIntent extends IntentOf<typeof hostFields> {}
 export interface RuleIntent extends IntentOf<typeof ruleFields> {}
+export interface WorkerIntent extends IntentOf<typeof workerFields> {}
 export interface MscsIntent extends IntentOf<typeof pairFields> {}
 
 /** An enrolled node, as last reported. Machines are identified by `machineId`, not by name (R2). */

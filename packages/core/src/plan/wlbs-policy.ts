@@ -3,6 +3,7 @@ import {
   type Cidr,
   clusterMacOf,
   fnv1a,
+  fullUnitName,
   getOwn,
   heartbeatGroupOf,
   parseCidr,
@@ -16,8 +17,10 @@ import {
   type PortRule,
   ruleFields,
   type WlbsPolicy,
+  type WorkerPolicy,
+  workerFields,
 } from "../wlbs/index.ts";
-import type { RuleIntent, WlbsIntent } from "./types.ts";
+import type { RuleIntent, WlbsIntent, WorkerIntent } from "./types.ts";
 
 /** Load weight of a host under equal load: WMI's default (MicrosoftNLB_PortRuleEx). */
 export const equalLoadWeight = 50;
@@ -43,6 +46,9 @@ export function compileWlbs(cluster: string, wlbs: WlbsIntent): WlbsPolicy {
       return { ...valuesOf(hostFields, host), node, hostId: id, ...place };
     })
     .sort((a, b) => a.hostId - b.hostId);
+  const workers = Object.entries(wlbs.workers ?? {})
+    .map(([name, worker]) => compileWorker(name, worker, hosts))
+    .sort((a, b) => (a.name < b.name ? -1 : 1));
   return {
     ...valuesOf(clusterFields, wlbs),
     cluster,
@@ -52,6 +58,7 @@ export function compileWlbs(cluster: string, wlbs: WlbsIntent): WlbsPolicy {
     rules: Object.entries(wlbs.rules)
       .map(([name, rule]) => compileRule(name, rule, hosts))
       .sort(byPorts),
+    ...(workers.length > 0 && { workers }),
     // The seed must be the same on all hosts, differ between clusters, and never change for an existing cluster.
     hashSeed: fnv1a(`${cluster} ${primary}`),
     heartbeatGroup,
@@ -79,11 +86,20 @@ function compileRule(name: string, rule: RuleIntent, hosts: readonly ClusterHost
       hostId,
       weight: getOwn(rule.weights, node) ?? equalLoadWeight,
     })),
-    priorities: hosts.map(({ node, hostId }) => ({
-      hostId,
-      priority: getOwn(rule.priorities, node) ?? hostId,
-    })),
+    priorities: prioritiesOf(rule, hosts),
   };
+}
+
+function compileWorker(name: string, worker: WorkerIntent, hosts: readonly ClusterHost[]): WorkerPolicy {
+  const unit = fullUnitName(worker.unit);
+  return { ...valuesOf(workerFields, worker), name, unit, priorities: prioritiesOf(worker, hosts) };
+}
+
+function prioritiesOf(
+  { priorities }: RuleIntent | WorkerIntent,
+  hosts: readonly ClusterHost[],
+): PortRule["priorities"] {
+  return hosts.map(({ node, hostId }) => ({ hostId, priority: getOwn(priorities, node) ?? hostId }));
 }
 
 /** Sorts by port, virtual IP and protocol. Rules never overlap, so there are no ties. */

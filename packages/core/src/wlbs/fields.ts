@@ -10,6 +10,7 @@ import {
   type Shape,
 } from "../fleet/index.ts";
 import { ruleShape } from "./rule-fields.ts";
+import { workerShape } from "./worker-fields.ts";
 
 export const hostFields = [
   {
@@ -232,6 +233,18 @@ export const clusterFields = [
     isRequired: false,
     isAlwaysWritten: true,
     isCompiled: true,
+  },
+  {
+    name: "workers",
+    title: "Workers",
+    help: "Systemd services or timers that run on one host at a time, such as a job runner. They have no port.",
+    kind: "map",
+    key: "cluster",
+    item: workerShape,
+    ...optional,
+    empty: "none",
+    isCompiled: true,
+    later: "workers",
   },
 ] as const satisfies readonly Field[];
 

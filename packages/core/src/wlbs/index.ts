@@ -93,3 +93,4 @@ export { parseTable } from "./table/text.ts";
 export { PART_BUCKETS } from "./table/wire.ts";
 export { addFlows, noFlow, noTraffic } from "./traffic.ts";
 export * from "./types.ts";
+export * from "./worker-fields.ts";

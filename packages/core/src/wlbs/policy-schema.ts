@@ -8,6 +8,7 @@ import { probe } from "../probes/schema.ts";
 import { clusterFields, hostFields } from "./fields.ts";
 import { ruleFields } from "./rule-fields.ts";
 import { portRangesMax } from "./rule-ports.ts";
+import { workerFields } from "./worker-fields.ts";
 
 /** A virtual IP: a canonical IPv4 or IPv6 address, and its prefix length. */
 const vip = z.strictObject({ address, prefixLength });
@@ -44,6 +45,14 @@ export type Affinity = PortRule["affinity"];
 export type Protocol = PortRule["protocol"];
 export type FilteringMode = PortRule["mode"];
 
+/** A worker, the same on every host. Its `unit` has the type suffix. */
+const worker = z.strictObject({
+  ...wireShape(workerFields),
+  name,
+  priorities: portRule.shape.priorities,
+}) satisfies z.ZodType<ValuesOf<typeof workerFields>>;
+export type WorkerPolicy = z.infer<typeof worker>;
+
 /** An entry in the cluster's host list. Every host has the full list. */
 const clusterHost = z.strictObject({
   ...wireShape(hostFields),
@@ -72,6 +81,8 @@ export const wlbsPolicy = z.strictObject({
   hosts: z.array(clusterHost).min(1).max(32),
   /** A rule's slot is its index here. */
   rules: z.array(portRule).max(32),
+  /** Sorted by name, and absent if there are none. Their slots follow those of the rules. */
+  workers: z.array(worker).min(1).max(32).exactOptional(),
   /** Seed of the bucket hash, the same on all hosts. */
   hashSeed: z.number().int().min(0).max(0xffff_ffff),
   /** UDP port and IPv4 multicast group of the heartbeats. */

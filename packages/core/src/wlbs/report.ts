@@ -103,6 +103,36 @@ const pendingRule = rule.pick({
 });
 export type PendingRule = z.infer<typeof pendingRule>;
 
+/** Why a worker's unit doesn't run properly on a host. */
+const workerFailure = z.object({
+  /**
+   * `missing`: systemd cannot load the unit. `exited`: it, or a timer's service, ended with an error. `not-started`: systemd didn't run
+   * it, for example because a dependency failed. `unmanaged`: the agent cannot control it.
+   */
+  cause: z.enum(["missing", "exited", "not-started", "unmanaged"]),
+  /** For example "jobs.service exited with status 1". */
+  text: sentence,
+});
+export type WorkerFailure = z.infer<typeof workerFailure>;
+
+const worker = z.object({
+  name,
+  unit: z.string().max(256),
+  /** Set by `wlbs enable`, `drain` and `disable`. */
+  state: rule.shape.state,
+  /**
+   * `running`: systemd reports the unit active here. `starting`: this host may run it, but it isn't active, or has only just restarted
+   * after a failure. `waiting`: this host is elected, but another may still run it. `minority`: this host has lost most of the others at
+   * once, so it runs no workers. `failed`: this host has given up until its next retry. `unknown`: the unit hasn't been checked yet.
+   */
+  phase: z.enum(["unknown", "standby", "waiting", "minority", "starting", "running", "stopping", "failed"]),
+  /** The host that is elected to run it in this host's epoch, or null. */
+  owner: name.nullable(),
+  /** The last failure here. It stays through retries, until the unit has run properly. */
+  failure: workerFailure.exactOptional(),
+});
+export type WorkerView = z.infer<typeof worker>;
+
 /** One convergence as this host saw it. */
 const convergence = z.object({
   epoch,
@@ -202,6 +232,8 @@ export const wlbsStatus = z.object({
    */
   tables: z.array(z.string().max(65_536)).max(64),
   rules: z.array(rule).max(64).default([]),
+  /** The workers of the policy in effect. Absent if there are none. */
+  workers: z.array(worker).max(64).exactOptional(),
   /** Absent if there are none. A policy takes effect only when all hosts have it. */
   pendingRules: z.array(pendingRule).max(64).exactOptional(),
   /** The rules whose new probes have no verdict yet, so `health` is still the old one's. Absent like `probeFailures`. */

@@ -56,8 +56,9 @@ export function portText(rule: RulePorts): string {
 /** The rules that match a target, in policy order. `all:port` matches that port on any virtual IP. */
 export function rulesOf<Rule extends RulePorts & { vip: string | null }>(
   rules: readonly Rule[],
-  { vip, port }: { vip: string | null; port: number | null },
+  { vip, port, worker }: { vip: string | null; port: number | null; worker?: string },
 ): Rule[] {
+  if (worker !== undefined) return [];
   if (port === null) return [...rules];
   return rules.filter((rule) => {
     const hasVip = vip === null || rule.vip === null || rule.vip === vip;

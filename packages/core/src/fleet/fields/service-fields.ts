@@ -112,26 +112,28 @@ function checkOneRequest(written: Record<string, unknown>): FieldError[] {
   ];
 }
 
-export const serviceFields = [
-  {
-    name: "uses",
-    title: "Uses",
-    help: "The port rules and groups that it needs to serve its clients. It is down while one of them is down.",
-    kind: "list",
-    item: {
-      kind: "text",
-      length: [3, 200],
-      pattern: { source: "^[\\w-]+/[\\w-]+$", says: "write a service as CLUSTER/NAME, for example data/sql" },
-    },
-    length: [0, 32],
-    values: "up to 32 services, such as `[data/sql]`",
-    ...defaultsTo([]),
-    isCompiled: true,
-    codec: {
-      read: (services: string[]): string[] | undefined => (services.length > 0 ? services : undefined),
-      write: (services: string[] | undefined): string[] => services ?? [],
-    },
+export const usesField = {
+  name: "uses",
+  title: "Uses",
+  help: "The port rules and groups that it needs to serve its clients. It is down while one of them is down.",
+  kind: "list",
+  item: {
+    kind: "text",
+    length: [3, 200],
+    pattern: { source: "^[\\w-]+/[\\w-]+$", says: "write a service as CLUSTER/NAME, for example data/sql" },
   },
+  length: [0, 32],
+  values: "up to 32 services, such as `[data/sql]`",
+  ...defaultsTo([]),
+  isCompiled: true,
+  codec: {
+    read: (services: string[]): string[] | undefined => (services.length > 0 ? services : undefined),
+    write: (services: string[] | undefined): string[] => services ?? [],
+  },
+} as const satisfies Field;
+
+export const serviceFields = [
+  usesField,
   pgbouncerField,
   {
     name: "outsideCheck",

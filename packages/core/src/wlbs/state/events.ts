@@ -25,6 +25,8 @@ import type { Voters } from "./votes.ts";
 export interface RuleTarget {
   vip: string | null;
   port: number | null;
+  /** Set by `worker:NAME`, which selects that worker and no port rule. `all` selects the workers too. */
+  worker?: string;
 }
 
 /** The names of the WMI status codes (see docs/guides/run-a-cluster.md). `bad-params` means no usable policy, or a malformed target. */
