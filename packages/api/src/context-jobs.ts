@@ -3,6 +3,7 @@ import type { Refusal } from "@bulkhead/core/fleet";
 import type { FixAction } from "@bulkhead/core/problems";
 import type { Actor, Page } from "./context.ts";
 import type { PatchRunView } from "./context-patch.ts";
+import type { ReleaseView } from "./context-releases.ts";
 
 export const jobKinds = [
   "deployment",
@@ -13,6 +14,7 @@ export const jobKinds = [
   "drill",
   "database",
   "backup",
+  "release",
 ] as const;
 export const jobStates = ["running", "done", "failed", "canceled"] as const;
 
@@ -20,7 +22,7 @@ export interface JobView {
   /** A deployment and its job have the same ID. */
   id: string;
   kind: (typeof jobKinds)[number];
-  /** A deployment's plan hash, a key rotation's cluster, an agent update's release, a patch run's update, the node in maintenance, a drill's `gentle` or `hard`, or the ID of a database's service. */
+  /** A deployment's plan hash, the cluster of a key rotation or release, an agent update's release, a patch run's update, the node in maintenance, a drill's `gentle` or `hard`, or the ID of a database's service. */
   subject: string;
   title: string;
   /** The job that started this one as part of its own work. Child jobs are not listed. */
@@ -40,6 +42,8 @@ export interface JobView {
   steps: JobStepView[];
   /** Present for patch runs and maintenance, whose steps are named after their machines. */
   patch?: PatchRunView;
+  /** Present for releases. */
+  release?: ReleaseView;
 }
 
 export interface JobStepView {

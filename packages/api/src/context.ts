@@ -25,6 +25,7 @@ import type { MscsContext } from "./context-mscs.ts";
 import type { AgentUpdatesContext, NodesContext, UnitsContext } from "./context-nodes.ts";
 import type { PatchContext } from "./context-patch.ts";
 import type { PeopleContext } from "./context-people.ts";
+import type { ReleasesContext } from "./context-releases.ts";
 import type { SecretsContext } from "./context-secrets.ts";
 import type { SupportContext } from "./context-support.ts";
 import type { SwitchContext } from "./context-switch.ts";
@@ -362,6 +363,7 @@ export interface ApiContext {
   };
   jobs: JobsContext;
   patch: PatchContext;
+  releases: ReleasesContext;
   drills: DrillsContext;
   incidents: IncidentsContext;
   contacts: ContactsContext;

@@ -8,6 +8,7 @@ const stoppingVerbs: readonly unknown[] = wlbsVerbs.filter((verb) => wlbsCommand
 
 const disruptivePaths = [
   "patch.start",
+  "releases.start",
   "drills.start",
   "databases.restore",
   "databases.follow",

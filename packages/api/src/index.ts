@@ -13,6 +13,7 @@ export * from "./context-mscs.ts";
 export * from "./context-nodes.ts";
 export * from "./context-patch.ts";
 export * from "./context-people.ts";
+export * from "./context-releases.ts";
 export * from "./context-secrets.ts";
 export * from "./context-support.ts";
 export * from "./context-switch.ts";

@@ -15,6 +15,7 @@ import { nodes } from "./procedures/nodes.ts";
 import { patch } from "./procedures/patch.ts";
 import { credentials, people, session, tokens } from "./procedures/people.ts";
 import { intent, plans } from "./procedures/plans.ts";
+import { releases } from "./procedures/releases.ts";
 import { secrets } from "./procedures/secrets.ts";
 import { setup } from "./procedures/setup.ts";
 import { signIn } from "./procedures/sign-in.ts";
@@ -38,6 +39,7 @@ export const appRouter = router({
   deployments,
   jobs,
   patch,
+  releases,
   drills,
   secrets,
   incidents,

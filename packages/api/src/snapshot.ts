@@ -112,6 +112,10 @@ export interface WlbsHostSnapshot extends ValuesOf<typeof hostFields> {
   statusAt: number | null;
   /** True if the report is at most 4 s old, and so counts as the host's current state. */
   isFresh: boolean;
+  /** The last version that a release installed on the host. */
+  version?: string;
+  /** A later version whose installation is running, has failed or was interrupted. */
+  unfinishedVersion?: string;
   plannedWork?: MaintenanceWindow;
   /** Averaged over the last 5 s; null until there are two reports. */
   rates: { acceptedPacketsPerS: number; acceptedBytesPerS: number } | null;
@@ -179,6 +183,8 @@ export interface WlbsSnapshot extends ValuesOf<typeof clusterFields> {
   name: string;
   /** Present if a maintenance window covers all of the cluster's alerts. */
   plannedWork?: MaintenanceWindow;
+  /** The version of its last successful release. */
+  version?: string;
   /** The first is the primary virtual IP. */
   vips: Vip[];
   /** Null in direct mode. */

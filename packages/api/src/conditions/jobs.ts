@@ -13,6 +13,7 @@ export const jobPermissions: Record<JobView["kind"], Permission> = {
   drill: "operate",
   database: "deploy",
   backup: "operate",
+  release: "release",
 };
 
 export function patchRunCondition(

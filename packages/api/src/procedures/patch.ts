@@ -15,7 +15,7 @@ import { needs, notFound, router } from "../trpc.ts";
 import { unwrap } from "./http-errors.ts";
 import { unknownJob } from "./jobs.ts";
 
-const seconds = z.number().int().min(1).max(86_400);
+export const seconds = z.number().int().min(1).max(86_400);
 const time = z.number().int().min(0).max(8e15).nullable().default(null);
 
 const target = z

@@ -16,6 +16,7 @@ import {
 } from "../mscs/index.ts";
 import { type HostEvidence, judgeHost, ruleIdentity, type Service } from "../services/index.ts";
 import type { HostState, WlbsPolicy } from "../wlbs/index.ts";
+import type { Installed } from "./releases/request.ts";
 
 /**
  * `out`: a stopped host, or a paused node without groups. `holding`: a paused node that keeps its groups. `unknown`: not reporting, or
@@ -44,6 +45,10 @@ export interface Machine extends MachineState {
   bootId: string | null;
   /** Its agent supports updates and reboots. */
   canPatch: boolean;
+  /** Its agent supports releases. */
+  canRelease?: boolean;
+  /** Absent until a release of its present cluster has reached it. */
+  installed?: Installed | undefined;
   /** It runs a cluster that Bulkhead does not manage. */
   hasForeignPair: boolean;
   /** The virtual IPs of its running keepalived that no cluster serves. `partners`: the other machines that are configured for one. */

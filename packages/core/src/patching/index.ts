@@ -4,6 +4,8 @@ export * from "./fleet.ts";
 export { type Disruption, refuseTaking } from "./obstacles.ts";
 export { type PatchPlan, type PlanFacts, patchOrder, planPatch, workText } from "./plan.ts";
 export * from "./progress.ts";
+export * from "./releases/plan.ts";
+export * from "./releases/request.ts";
 export * from "./request.ts";
 export * from "./run.ts";
 export { changeSince, selectMachines } from "./selection.ts";

@@ -29,8 +29,9 @@ export interface JobRow {
     | "maintenance"
     | "drill"
     | "database"
-    | "backup";
-  /** A deployment's plan hash, a key rotation's cluster, an agent update's release, a patch run's update, the node in maintenance, a drill's `gentle` or `hard`, or the ID of a database's service. */
+    | "backup"
+    | "release";
+  /** A deployment's plan hash, the cluster of a key rotation or release, an agent update's release, a patch run's update, the node in maintenance, a drill's `gentle` or `hard`, or the ID of a database's service. */
   subject: string;
   title: string;
   /** The job that started this one as part of its own work. */
