@@ -101,6 +101,14 @@ describe("a WLBS cluster", () => {
     expect(first.ok && parseFleet(formatFleet(first.intent))).toEqual(first);
   });
 
+  it("reloads a rule's server on a drain only if the rule names a service", () => {
+    const withFields = (fields: string) => full.replace("mode: single,", `mode: single, ${fields},`);
+    expect(intentOf(withFields("reloadOnDrain: false")).rules.admin).not.toHaveProperty("reloadOnDrain");
+    expect(intentOf(withFields("reloadOnDrain: true, unit: nginx")).rules.admin?.reloadOnDrain).toBe(true);
+    for (const fields of ["reloadOnDrain: true", "reloadOnDrain: true, unit: app.socket"])
+      expect(() => intentOf(withFields(fields))).toThrow("reloadOnDrain needs a systemd service to reload");
+  });
+
   it("has HTTPS probes that default to the name in host and accept any certificate", () => {
     const tlsOf = (probe: string) => {
       const text = full.replace("http: { path: /healthz }", `https: { path: /, ${probe} }`);
