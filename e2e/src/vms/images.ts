@@ -11,7 +11,7 @@ const cache = join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache"), "
 
 /** The admin's own services. Bulkhead needs none of them. */
 const services: Record<Role, string> = {
-  front: "apt-get install --no-install-recommends nginx-light",
+  front: "apt-get install --no-install-recommends nginx-light nfs-common",
   pair: "apt-get install --no-install-recommends postgresql nfs-kernel-server nginx-light drbd-utils; systemctl disable postgresql nginx",
   witness: ":",
 };

@@ -26,6 +26,7 @@ export const integrationPrograms: Programs = {
   ...keepalived,
   "iptables-restore": "iptables",
   "mkfs.btrfs": "btrfs-progs",
+  bindfs: "bindfs",
   dnf: "dnf",
   pgbackrest: "pgbackrest",
   zypper: "zypper",

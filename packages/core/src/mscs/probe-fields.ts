@@ -18,7 +18,9 @@ const differences: Record<string, Partial<Field>> = {
 };
 
 function kindsOf(hasPort: boolean): Field[] {
-  return probeField.fields.map((kind) => ({
+  // A restart of the server would not repair a mount, and a group's disks have their own checks.
+  const kinds = probeField.fields.filter(({ name }) => name !== "mount");
+  return kinds.map((kind) => ({
     ...kind,
     fields: kind.fields
       .filter(({ name }) => name !== "hookState")
@@ -46,6 +48,7 @@ function fieldsFor(hasPort: boolean) {
     {
       ...probeField,
       ...own,
+      values: "one of `tcp`, `http`, `https`, `script`, `unit` and `process`",
       help: "Checks whether the server works. If it doesn't, it is restarted, and then its group moves.",
       later,
     },

@@ -95,6 +95,7 @@ test.each<[string, RuleIntent]>([
   ["several probes per rule", probed(probe, probe)],
   ["health probes for a systemd unit", { ...control, probe: unit }],
   ["health probes for a process", probed({ ...probe, check: { kind: "process", name: "ftpd" } })],
+  ["health probes for a mount", probed({ ...probe, check: { kind: "mount", path: "/srv/ftp" } })],
   [
     "a user for script probes",
     probed({ ...probe, check: { kind: "script", command: "/x", args: [], user: "root" } }),

@@ -163,6 +163,30 @@ export const processFields = [
   },
 ] as const satisfies readonly Field[];
 
+const mountProbes = "health probes for a mount";
+
+export const mountFields = [
+  {
+    name: "path",
+    title: "Mount point",
+    help: "The directory that the file system is mounted on.",
+    kind: "path",
+    ...required,
+  },
+  {
+    name: "user",
+    title: "User",
+    help: "The user that creates the probe's file. It must exist on every host.",
+    kind: "text",
+    length: userField.length,
+    pattern: userField.pattern,
+    values: userField.values,
+    ...optional,
+    empty: "the directory's owner",
+    later: mountProbes,
+  },
+] as const satisfies readonly Field[];
+
 /** The settings of one kind of probe: its own fields and check, and those that all kinds share. */
 // @__NO_SIDE_EFFECTS__
 function probeKind<const Fields extends readonly Field[], Written>(
@@ -220,6 +244,13 @@ const kindFields = [
     ...probeKind(processFields),
     later: "health probes for a process",
   },
+  {
+    name: "mount",
+    title: "Mount probe",
+    help: "Healthy if a file system is mounted on the directory, and an empty file can be created, synced and removed there in time.",
+    ...probeKind(mountFields),
+    later: mountProbes,
+  },
 ] as const satisfies readonly Field[];
 
 const probeShape = {
@@ -236,7 +267,7 @@ export const probeField = {
   help: "Checks whether the service behind the rule works.",
   ...probeShape,
   text: probeText,
-  values: "one of `tcp`, `http`, `https`, `script`, `unit` and `process`",
+  values: "one of `tcp`, `http`, `https`, `script`, `unit`, `process` and `mount`",
   ...optional,
 } as const satisfies Field;
 
@@ -267,7 +298,8 @@ interface Rule {
 /** The request fields that are copied into the policy unchanged. */
 export const plainRequestFields = policyFields(requestFields, "port", "status", "contains");
 
-function readProbe({ tcp, http, https, script, unit, process: named }: Kinds, { startPort }: Rule): Probe {
+function readProbe(kinds: Kinds, { startPort }: Rule): Probe {
+  const { tcp, http, https, script, unit, process: named, mount } = kinds;
   if (tcp)
     return {
       ...valuesOf(probeFields, tcp),
@@ -275,6 +307,8 @@ function readProbe({ tcp, http, https, script, unit, process: named }: Kinds, { 
     };
   if (unit) return { ...valuesOf(probeFields, unit), check: { kind: "unit", name: unit.name } };
   if (named) return { ...valuesOf(probeFields, named), check: { kind: "process", name: named.name } };
+  if (mount)
+    return { ...valuesOf(probeFields, mount), check: { kind: "mount", ...valuesOf(mountFields, mount) } };
   if (script) {
     const check = { kind: "script", ...valuesOf(scriptFields, script), args: script.args ?? [] } as const;
     return { ...valuesOf(probeFields, script), check };
@@ -288,6 +322,7 @@ function readProbe({ tcp, http, https, script, unit, process: named }: Kinds, { 
 function writeProbe({ check, ...timing }: Probe, rule: Rule): Partial<Kinds> {
   if (check.kind === "unit" || check.kind === "process")
     return { [check.kind]: { ...timing, name: check.name } };
+  if (check.kind === "mount") return { mount: { ...timing, ...check } };
   if (check.kind === "script") {
     const isPlain = check.args.length === 0 && commandLine(check.command) === null;
     return { script: { ...timing, ...check, args: isPlain ? null : check.args } };

@@ -44,7 +44,7 @@ export function isHandshake(check: Probe["check"]): boolean {
 /** Whether a probe makes the server answer. A script is trusted to. */
 export function probesAnswer(probed: Probed): boolean {
   return probesOf(probed).some(
-    ({ check }) => check.kind !== "unit" && check.kind !== "process" && !isHandshake(check),
+    ({ check }) => !["unit", "process", "mount"].includes(check.kind) && !isHandshake(check),
   );
 }
 

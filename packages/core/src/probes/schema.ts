@@ -4,6 +4,7 @@ import { wireShape } from "../fleet/fields/wire.ts";
 import { port } from "../fleet/schema-parts.ts";
 import {
   dialogFields,
+  mountFields,
   plainRequestFields,
   probeFields,
   processFields,
@@ -48,6 +49,7 @@ const probeCheck = z.discriminatedUnion("kind", [
   }),
   z.strictObject({ kind: z.literal("unit"), ...wireShape(unitFields) }),
   z.strictObject({ kind: z.literal("process"), ...wireShape(processFields) }),
+  z.strictObject({ kind: z.literal("mount"), ...wireShape(mountFields) }),
 ]);
 export type ProbeCheck = z.infer<typeof probeCheck>;
 

@@ -19,6 +19,8 @@ export function checkName(check: Probe["check"]): string {
     case "unit":
     case "process":
       return `${check.kind} ${check.name}`;
+    case "mount":
+      return `mount ${check.path}`;
   }
 }
 
@@ -45,6 +47,8 @@ function checkText(check: Probe["check"]): string {
     case "unit":
     case "process":
       return checkName(check);
+    case "mount":
+      return `${checkName(check)}${check.user === undefined ? "" : ` as ${check.user}`}`;
     case "http": {
       const host = check.host === null ? "" : ` of ${check.host}`;
       const body = check.bodyContains === null ? "" : ` with ${JSON.stringify(check.bodyContains)}`;

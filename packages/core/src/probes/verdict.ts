@@ -97,6 +97,6 @@ function named(own: JudgedProbe, part: "text" | "unasked", all: readonly JudgedP
   const isAmbiguous = all.some((other) => other !== own && checkName(other.probe.check) === name);
   const number = isAmbiguous ? ` (probe ${all.indexOf(own) + 1})` : "";
   // The result of such a probe begins with its name.
-  const isNamed = part === "text" && (own.probe.check.kind === "unit" || own.probe.check.kind === "process");
+  const isNamed = part === "text" && ["unit", "process", "mount"].includes(own.probe.check.kind);
   return [(isNamed ? text : `${name}${number}: ${text}`).slice(0, namedTextMax)];
 }

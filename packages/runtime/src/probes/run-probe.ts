@@ -3,6 +3,7 @@ import type { ProbeCheck } from "@bulkhead/core/probes";
 import { type CheckOutcome, type CheckTarget, checkHttp, checkTcp } from "@bulkhead/net/checks";
 import type { HookLauncher } from "../hook-launcher.ts";
 import { runScript } from "../run-script.ts";
+import { checkMount } from "./mount-check.ts";
 import { checkProcess } from "./process-check.ts";
 import { runUnconfined, type ScriptContext } from "./unconfined-check.ts";
 import { checkUnit } from "./unit-check.ts";
@@ -22,6 +23,7 @@ export async function runProbe(
 ): Promise<CheckOutcome> {
   if (check.kind === "unit") return { ...(await checkUnit(check.name)), refused: false };
   if (check.kind === "process") return { ...(await checkProcess(check.name)), refused: false };
+  if (check.kind === "mount") return { ...(await checkMount(launcher, check, context)), refused: false };
   if (check.kind === "script") {
     if (check.sandbox === false) return runUnconfined(launcher, check, context);
     const { exitCode, message, isUnasked } = await runScript({ ...check, ...context });

@@ -23,7 +23,7 @@ describe("completion", () => {
     [
       "the first field of a section",
       web("http:\n        probe:\n          |"),
-      ["tcp", "http", "https", "script", "unit", "process"],
+      ["tcp", "http", "https", "script", "unit", "process", "mount"],
     ],
     ["the hosts of the cluster", web("http: { weights: { web-1: 5, | } }"), ["web-2"]],
     ["a keyword or an object", "wlbs:\n  web:\n    heartbeat: |", ["default", "fast", "nlb", "virtual"]],

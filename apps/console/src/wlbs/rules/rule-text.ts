@@ -69,6 +69,7 @@ export const modeText: Record<PortRule["mode"], string> = {
 function checkText(check: ProbeCheck): string {
   if (check.kind === "tcp") return `tcp ${check.port}`;
   if (check.kind === "http") return `http ${check.port}${check.path}`;
+  if (check.kind === "mount") return `mount ${check.path}`;
   return check.kind === "script" ? programText(check) : `${check.kind} ${check.name}`;
 }
 
