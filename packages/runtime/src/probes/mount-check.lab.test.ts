@@ -41,7 +41,8 @@ describe.skipIf(!canMount)("a mount probe", () => {
       .split("\n")
       .filter((line) => line.split(" ")[4]?.startsWith(root)).length;
   const attempts = (): string[] =>
-    spawnSync("pgrep", ["-f", `${root}/.*bulkhead-probe-`], { encoding: "utf8" }).stdout.match(/\d+/g) ?? [];
+    spawnSync("pgrep", ["-f", `^(sh|stat|rm|dd) .*${root}/`], { encoding: "utf8" }).stdout.match(/\d+/g) ??
+    [];
 
   /** With these caches, the kernel answers `stat` for an hour without the server. */
   async function mount(source: string, target: string, ...options: string[]): Promise<ChildProcess> {
