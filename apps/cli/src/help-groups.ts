@@ -7,7 +7,7 @@ type Groups = Record<string, string>;
 const groupsByParent = new Map<string, Groups>(
   Object.entries<Groups>({
     bulkhead: {
-      "Daily work": "status show problems incidents logs restart move database maintain silence",
+      "Daily work": "status show problems incidents logs restart move release database maintain silence",
       "Change the fleet": "init plan apply export deployments history restore secrets import schema",
       "Machines and jobs": "nodes patch jobs",
       "Readiness and reports": "doctor drill availability audit support-bundle",

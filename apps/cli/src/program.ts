@@ -28,6 +28,7 @@ import { addNodesLogs } from "./commands/nodes-logs.ts";
 import { addPatch } from "./commands/patch.ts";
 import { addPlan } from "./commands/plan.ts";
 import { addProblems } from "./commands/problems.ts";
+import { addRelease } from "./commands/release.ts";
 import { addRestart } from "./commands/restart.ts";
 import { addRevisions } from "./commands/revisions.ts";
 import { addSecrets } from "./commands/secrets.ts";
@@ -83,6 +84,7 @@ export function buildProgram(session: Session, firstWord?: string): Command {
     addRevisions,
     addJobs,
     addPatch,
+    addRelease,
     addDrill,
     addSecrets,
     addWlbs,

@@ -62,6 +62,7 @@ const multilineFields: Record<string, readonly string[]> = {
   "mscs.validation": ["found", "cure"],
   "mscs.agentForm": ["help"],
   "patch.output": ["output"],
+  "releases.output": ["output"],
 };
 
 /** Escapes every string in a response to a single line, except in the fields listed above. */

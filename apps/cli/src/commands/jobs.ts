@@ -3,9 +3,12 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { JobView } from "@bulkhead/api";
 import { patchRunCondition } from "@bulkhead/api/conditions";
+import { isSameName, shellWord } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
 import { zonedTime } from "@bulkhead/core/patching/request";
 import type { Command } from "commander";
+import type { Api } from "../connect.ts";
+import { Failure } from "../failure.ts";
 import { findJob, idPrefix, listJobs } from "../ids.ts";
 import { jobCommands } from "../job-commands.ts";
 import { parseLimit } from "../option-values.ts";
@@ -19,7 +22,7 @@ export function addJobs(program: Command, session: Session): void {
   const jobs = program
     .command("jobs")
     .description(
-      "list running and recent jobs, such as deployments, agent updates, patch runs, drills and restores",
+      "list running and recent jobs, such as deployments, releases, agent updates, patch runs, drills and restores",
     )
     .option(
       "--limit <count>",
@@ -66,13 +69,16 @@ export function addJobs(program: Command, session: Session): void {
       });
   jobs
     .command("output")
-    .description("show the output of a machine's update in a patch run")
+    .description("show the output of a machine's update in a patch run, or of its script in a release")
     .argument("<id>", idHelp, idPrefix)
     .argument("<node>")
     .action(async (prefix: string, node: string) => {
       const api = session.api();
-      const { id } = await findJob(api, prefix);
-      const answer = await api.patch.output.query({ id, node });
+      const job = await findJob(api, prefix);
+      const answer =
+        job.kind === "release"
+          ? await releaseOutput(api, job, node)
+          : await api.patch.output.query({ id: job.id, node });
       printReport(
         session.json(),
         answer,
@@ -81,12 +87,29 @@ export function addJobs(program: Command, session: Session): void {
     });
 }
 
+/** A host can have run the script in three steps: the migration, its installation and its undo. */
+async function releaseOutput(
+  api: Api,
+  { id, steps }: JobView,
+  node: string,
+): Promise<{ node: string; output: string }> {
+  if (!steps.some(({ name }) => isSameName(name, node)))
+    throw new Failure(
+      `${node} is not part of this release. To list its steps, run: bulkhead jobs show ${shellWord(shortHash(id))}`,
+    );
+  const own = (await api.releases.output.query({ id })).filter(
+    (one) => isSameName(one.node, node) || isSameName(one.step, node),
+  );
+  return { node, output: own.map(({ step, output }) => `${step}:\n${output.trimEnd()}\n`).join("\n") };
+}
+
 function stateText(job: JobView): string {
   const { state, canceledBy, steps, patch } = job;
   if (patch) return patchRunCondition(job, Date.now()).word.toLowerCase();
   if (state !== "running") return state;
   if (canceledBy !== null) return "canceling";
   if (job.isHeld) return "held";
+  if (job.release?.isUndone) return "undoing";
   const waiting = steps.find((step) => step.state === "blocked" || step.state === "queued");
   return steps.some((step) => step.state === "running") ? state : (waiting?.state ?? state);
 }

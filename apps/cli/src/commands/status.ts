@@ -19,6 +19,7 @@ import { printReport, table } from "../output.ts";
 import type { Session } from "../session.ts";
 import { isTerminal } from "../terminal.ts";
 import { watchServices } from "./status-watch.ts";
+import { versionLines } from "./wlbs/versions.ts";
 
 /** Higher is worse. As in every command, 1 means that the request failed, and 2 is a usage error. */
 const exitCodes: Record<ServiceState, number> = { up: 0, off: 3, unknown: 4, degraded: 5, down: 6 };
@@ -55,7 +56,10 @@ export async function statusReport(
     name === undefined
       ? ""
       : `\n\n${services.map((each) => `${each.id}: ${proofText(each)} ${each.backup?.message ?? ""}`.trim()).join("\n")}`;
-  return `${statusText(services, { at: fleet.at, alerts })}${checks}${proofs}`;
+  const versions = fleet.wlbs
+    .filter((front) => name !== undefined && services.some(({ cluster }) => cluster === front.name))
+    .flatMap(versionLines);
+  return [`${statusText(services, { at: fleet.at, alerts })}${checks}${proofs}`, ...versions].join("\n");
 }
 
 const hasName = ({ id, cluster }: Service, name: string | undefined): boolean =>

@@ -31,6 +31,7 @@ type Plan = Outputs["plans"]["list"][number];
 
 const refreshMs = 5_000;
 const kinds = [
+  "release",
   "patch-run",
   "maintenance",
   "drill",
@@ -161,7 +162,9 @@ export function ChangeList() {
         rows={changes}
         rowKey={({ id }) => id}
         empty={
-          deployments.isPending ? "Loading" : "Deployments, patch runs, maintenance and drills appear here."
+          deployments.isPending
+            ? "Loading"
+            : "Deployments, releases, patch runs, maintenance and drills appear here."
         }
         searchPlaceholder="Kind, state, person or text"
         exportable

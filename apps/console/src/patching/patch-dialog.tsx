@@ -13,7 +13,6 @@ import { useMutation } from "@tanstack/react-query";
 import { useState } from "react";
 import { EquivalentCommand } from "../actions/equivalent-command.tsx";
 import { FormFooter } from "../actions/form-footer.tsx";
-import { RefusalCard } from "../api/refusal-card.tsx";
 import { type Outputs, useTRPC } from "../api/trpc.ts";
 import { focusOnce } from "../jobs/focus-once.ts";
 import { controlLabels } from "../jobs/job-controls.ts";
@@ -22,6 +21,7 @@ import { useFleet } from "../live/live-provider.tsx";
 import { goTo } from "../navigation.ts";
 import { patchPath } from "../paths.ts";
 import { newForm, PatchFields, requestOf, scriptError } from "./patch-form.tsx";
+import { PlannedMachines } from "./planned-machines.tsx";
 
 export interface PatchSubject {
   /** Null lets the user choose clusters and pairs. */
@@ -108,17 +108,7 @@ function Plan({ plan: { request, work, machines, refusals }, asked, onBack }: Pl
       <p ref={focusOnce} tabIndex={-1} className="outline-none">
         {work} {update === "manual" ? `Alerts resume at ${zonedTime(endAt)}.` : scheduleText(request)}
       </p>
-      {refusals.map((refusal) => (
-        <RefusalCard key={refusal.message} refusal={refusal} />
-      ))}
-      <ol aria-label="Machines in order" className="divide-y rounded-md border">
-        {machines.map(({ name, effect }) => (
-          <li key={name} className="flex flex-wrap gap-x-4 gap-y-0.5 px-4 py-2">
-            <span className="w-28 font-medium wrap-anywhere">{name}</span>
-            <span className="min-w-0 flex-1 basis-52 text-muted">{effect}</span>
-          </li>
-        ))}
-      </ol>
+      <PlannedMachines machines={machines} refusals={refusals} />
       <EquivalentCommand line={patchCommand(asked)} />
       <FormFooter
         command={start}

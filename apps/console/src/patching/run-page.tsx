@@ -1,12 +1,10 @@
 /** A job's page. A patch run or maintenance also has each machine's output, and the controls. */
 import { patchRunCondition } from "@bulkhead/api/conditions";
 import { zonedTime } from "@bulkhead/core/patching/request";
-import { Button } from "@bulkhead/ui/button.tsx";
 import { LoadingSkeleton, Page, SummaryList } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { useNow } from "@bulkhead/ui/time-ago.tsx";
 import { useMutation, useQuery } from "@tanstack/react-query";
-import { useLayoutEffect, useRef, useState } from "react";
 import { ActionButton } from "../actions/action-button.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
@@ -15,7 +13,9 @@ import { DrillPage } from "../drills/drill-page.tsx";
 import { controlLabels, controlOf, outsideRole } from "../jobs/job-controls.ts";
 import { JobProgress } from "../jobs/job-progress.tsx";
 import { type Job, useJobQuery, useRefreshJobs } from "../jobs/use-job.ts";
+import { ReleasePage } from "../releases/release-page.tsx";
 import { TextLink } from "../text-link.tsx";
+import { OutputFrame, StepOutput } from "./step-output.tsx";
 
 const breadcrumb = <TextLink href="/changes">Changes</TextLink>;
 
@@ -33,6 +33,7 @@ export function RunPage({ id }: { id: string }) {
       </Page>
     );
   if (job.kind === "drill") return <DrillPage id={id} />;
+  if (job.kind === "release") return <ReleasePage job={job} error={error} />;
   const { patch } = job;
   const hasOutput = patch?.update === "packages" || patch?.update === "script";
   return (
@@ -76,30 +77,16 @@ export function RunPage({ id }: { id: string }) {
   );
 }
 
-/** Opens automatically when the machine fails. */
 function Output({ id, step }: { id: string; step: Job["steps"][number] }) {
-  const [choice, setChoice] = useState<boolean | null>(null);
-  const isOpen = choice ?? step.state === "failed";
   if (!useHasPermission("operate")) return null;
   return (
-    <>
-      <Button
-        size="sm"
-        aria-expanded={isOpen}
-        aria-label={`Output of ${step.name}`}
-        onClick={() => setChoice(!isOpen)}
-      >
-        Output
-      </Button>
+    <StepOutput step={step}>
       {/* The key loads the output once more when the step ends. */}
-      {isOpen ? (
-        <OutputText key={step.finishedAt} id={id} node={step.name} isLive={step.finishedAt === null} />
-      ) : null}
-    </>
+      <OutputText key={step.finishedAt} id={id} node={step.name} isLive={step.finishedAt === null} />
+    </StepOutput>
   );
 }
 
-/** Stays scrolled to the end, unless the user has scrolled up. */
 function OutputText({ id, node, isLive }: { id: string; node: string; isLive: boolean }) {
   const { data, error } = useQuery(
     useTRPC().patch.output.queryOptions(
@@ -107,27 +94,5 @@ function OutputText({ id, node, isLive }: { id: string; node: string; isLive: bo
       { refetchInterval: isLive && 2_000, refetchOnMount: "always" },
     ),
   );
-  const frame = useRef<HTMLPreElement>(null);
-  const isAtEnd = useRef(true);
-  useLayoutEffect(() => {
-    if (isAtEnd.current) frame.current?.scrollTo({ top: frame.current.scrollHeight });
-  });
-  return (
-    <div className="mt-2 w-full min-w-0">
-      <ErrorNotice error={error} />
-      <pre
-        ref={frame}
-        role="log"
-        aria-label={`Update output of ${node}`}
-        aria-live="off"
-        tabIndex={0}
-        onScroll={({ currentTarget: { scrollHeight, scrollTop, clientHeight } }) => {
-          isAtEnd.current = scrollHeight - scrollTop - clientHeight < 24;
-        }}
-        className="max-h-80 overflow-y-auto rounded-md border bg-sunken px-3 py-2 font-mono text-[12px] leading-5 whitespace-pre-wrap wrap-anywhere"
-      >
-        {data ? data.output || "No output." : "Loading"}
-      </pre>
-    </div>
-  );
+  return <OutputFrame label={`Update output of ${node}`} output={data?.output} error={error} />;
 }

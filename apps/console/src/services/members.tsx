@@ -9,6 +9,7 @@ import { ActionLink } from "../actions/action-link.tsx";
 import { logNameOf } from "../databases/database-model.ts";
 import { NodeLink } from "../node-link.tsx";
 import { logsPath } from "../paths.ts";
+import { versionColumn } from "../releases/version-column.tsx";
 import { MachineState } from "../states/machine-state.tsx";
 import { ruleAction, ruleBlockedBy } from "../wlbs/actions/rule-actions.ts";
 import { RestartButton, type ServiceProps } from "./service-commands.tsx";
@@ -51,6 +52,7 @@ export function Members({ fleet, service, onCommand }: ServiceProps) {
     },
     { header: "State", cell: ({ node }) => <MachineState name={node} /> },
     { header: "Role", className: "whitespace-nowrap", value: roleOf },
+    ...versionColumn<Member>(cluster, ({ node }) => node),
     { header: "Unit", cell: () => service.units?.join(", ") || (rule ? "not named" : "run by Pacemaker") },
     { header: "Details", value: ({ detail }) => detail },
     { header: "", align: "right", cell: commands },

@@ -11,6 +11,7 @@ import { OpenFixContext } from "../how-to-fix.tsx";
 import { CommandButton } from "../mscs/actions/command-controls.tsx";
 import { type PairAction } from "../mscs/actions/pair-action.ts";
 import { logsPath, mscsPath, wlbsViewPath } from "../paths.ts";
+import { ReleaseButton } from "../releases/release-button.tsx";
 import { type PendingCommand } from "../search/entry.ts";
 
 export interface ServiceProps {
@@ -23,6 +24,7 @@ export function ServiceCommands({ fleet, service, onCommand }: ServiceProps) {
   const { cluster, name, nodes } = service;
   const openFix = useContext(OpenFixContext);
   const pair = fleet.mscs.find((each) => each.name === cluster);
+  const front = fleet.wlbs.find((each) => each.name === cluster);
   const onAction = (action: PairAction) => onCommand({ tier: "mscs", action });
   const group = pair && { cluster: pair, onAction, object: { kind: "group", name } as const };
   const main =
@@ -42,6 +44,7 @@ export function ServiceCommands({ fleet, service, onCommand }: ServiceProps) {
       ) : (
         <RestartButton service={service} host={null} />
       )}
+      {front ? <ReleaseButton cluster={front} /> : null}
       <ActionLink needs="operate" href={logsPath(main?.node ?? "", logNameOf(pair, service))}>
         Logs
       </ActionLink>

@@ -11,6 +11,7 @@ import { useLiveMetrics } from "../live/use-live-metrics.ts";
 import { MissingPage, servicesLink } from "../missing-page.tsx";
 import { useSearchParams } from "../navigation.ts";
 import { type WlbsView, wlbsViewPath } from "../paths.ts";
+import { ReleaseButton } from "../releases/release-button.tsx";
 import { ViewTabs } from "../shell/view-tabs.tsx";
 import { PlaceState, ServiceStates } from "../states/place-state.tsx";
 import type { Action } from "./actions/action.ts";
@@ -66,7 +67,12 @@ function Diagnostics({ cluster, fleet }: { cluster: WlbsCluster; fleet: FleetSna
       breadcrumb={<>{servicesLink} / WLBS diagnostics</>}
       state={<PlaceState place={cluster} />}
       lead={<ServiceStates services={services} />}
-      actions={<ClusterMenu cluster={cluster} onAction={setAction} onQuery={setQuery} />}
+      actions={
+        <>
+          <ReleaseButton cluster={cluster} />
+          <ClusterMenu cluster={cluster} onAction={setAction} onQuery={setQuery} />
+        </>
+      }
     >
       <PlaceProblems problems={problemsOf(fleet.problems, "wlbs", cluster.name)} />
       <KeepalivedNotice cluster={cluster} />

@@ -7,6 +7,7 @@ export * from "./jobs.ts";
 export * from "./machines.ts";
 export * from "./mscs.ts";
 export * from "./nodes.ts";
+export * from "./releases.ts";
 export * from "./services.ts";
 export * from "./stuck-nodes.ts";
 export * from "./wlbs.ts";

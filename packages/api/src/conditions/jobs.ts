@@ -1,4 +1,4 @@
-/** Status labels for patch runs, and the permissions for jobs. */
+/** Status labels for patch runs and releases, and the permissions for jobs. */
 import type { Permission } from "@bulkhead/core/people";
 import type { JobView } from "../context-jobs.ts";
 import type { Condition } from "./condition.ts";
@@ -13,20 +13,23 @@ export const jobPermissions: Record<JobView["kind"], Permission> = {
   drill: "operate",
   database: "deploy",
   backup: "operate",
-  release: "release",
+  // A releaser can only start one.
+  release: "operate",
 };
 
 export function patchRunCondition(
-  { state, canceledBy, isHeld, patch, steps }: JobView,
+  { state, canceledBy, isHeld, patch, release, steps }: JobView,
   now: number,
 ): Pick<Condition, "role" | "word"> {
   if (state === "done") return { role: "ok", word: "Done" };
   if (state === "canceled") return { role: "off", word: "Canceled" };
   const has = (...states: string[]): boolean => steps.some((step) => states.includes(step.state));
+  if (state === "failed" && release) return { role: "bad", word: "Failed" };
   if (state === "failed")
     return has("failed", "refused") ? { role: "bad", word: "Halted" } : { role: "warn", word: "Out of time" };
   if (canceledBy !== null) return { role: "active", word: "Canceling" };
   if (isHeld) return { role: "warn", word: "Held" };
+  if (release?.isUndone) return { role: "warn", word: "Undoing" };
   if (patch?.isWaitingForAdmin) return { role: "off", word: "Ready for your work" };
   const isWorking = has("running", "blocked");
   if (patch?.pausedBy)

@@ -41,7 +41,7 @@ export const jobs = router({
     .input(z.object({ id: idInput }))
     .query(async ({ ctx, input }) => (await ctx.jobs.get(input.id)) ?? unknownJob(input.id)),
 
-  /** Requires the permission to start such a job. 409 if the job has finished or cannot be stopped safely. */
+  /** Requires the permission to start such a job, or `operate` for a release. 409 if the job has finished or cannot be stopped safely. */
   cancel: control("cancel"),
 
   /** Continues a job that is held after a restore. Requires the permission to start such a job. 409 if it is not held. */

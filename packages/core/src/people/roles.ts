@@ -33,7 +33,7 @@ export const roles = {
   },
   releaser: {
     title: "Releaser",
-    text: "Can view the fleet, and start and cancel releases.",
+    text: "Can view the fleet, start releases, and read their output.",
     may: ["see", "release"],
   },
   operator: {

@@ -1,4 +1,4 @@
-/** Prints the progress of a patch run, maintenance or drill, until it ends or waits for the admin. */
+/** Prints the progress of a patch run, maintenance, drill or release, until it ends or waits for the admin. */
 
 import { setTimeout as pause } from "node:timers/promises";
 import type { JobView } from "@bulkhead/api";
@@ -62,11 +62,15 @@ async function nextView(session: Session, id: string): Promise<JobView> {
 
 async function failedOutput(api: Api, { id, steps }: JobView): Promise<string[]> {
   const node = steps.find(({ state }) => state === "failed")?.name;
-  const output = node === undefined ? "" : (await api.patch.output.query({ id, node })).output.trimEnd();
-  if (output === "") return [];
-  const lines = output.split("\n").slice(-outputLines);
+  return node === undefined ? [] : lastOutput(id, node, (await api.patch.output.query({ id, node })).output);
+}
+
+/** The end of a machine's output, with the command that shows more. */
+export function lastOutput(id: string, node: string, output: string): string[] {
+  if (output.trim() === "") return [];
+  const lines = output.trimEnd().split("\n").slice(-outputLines);
   return [
-    `The last output of ${node} (bulkhead jobs output ${shellWord(shortHash(id))} ${shellWord(node ?? "NODE")}):`,
+    `The last output of ${node} (bulkhead jobs output ${shellWord(shortHash(id))} ${shellWord(node)}):`,
     ...lines.map((line) => `  | ${line}`),
     "",
   ];

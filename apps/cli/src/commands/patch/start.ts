@@ -1,9 +1,10 @@
-/** The options and the confirmation with which a patch run, maintenance or drill starts. */
+/** The options and the confirmation with which a patch run, maintenance, drill or release starts. */
 
 import type { JobView } from "@bulkhead/api";
 import type { Refusal } from "@bulkhead/core/fleet";
 import { shellWord } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
+import type { ReleaseRequest } from "@bulkhead/core/patching/release-request";
 import { defaultSettings, type PatchRequest, zonedTime } from "@bulkhead/core/patching/request";
 import type { Command } from "commander";
 import { Failure } from "../../failure.ts";
@@ -70,7 +71,7 @@ export function sharedRequest(
 }
 
 interface Proposal {
-  plan: { request: Pick<PatchRequest, "startAt">; refusals: Refusal[] };
+  plan: { request: Pick<PatchRequest, "startAt"> | ReleaseRequest; refusals: Refusal[] };
   text: string;
   start: () => Promise<JobView>;
 }
@@ -93,7 +94,7 @@ export async function confirmAndStart(
   if (!options.yes && !(await confirmYes('Start? Type "yes":'))) throw new Failure("Nothing was started.");
   const job = await start();
   const id = shortHash(job.id);
-  const { startAt } = plan.request;
+  const startAt = "startAt" in plan.request ? plan.request.startAt : null;
   if (startAt !== null || !options.wait) {
     const when = startAt === null ? "has started" : `starts at ${zonedTime(startAt)}`;
     print(

@@ -9,6 +9,7 @@ import { serviceId } from "@bulkhead/core/services";
 import { placeLines } from "../../causes-text.ts";
 import { ago, isForPeople, machineWord, type ServicesAt, stateLines, table } from "../../output.ts";
 import { isTerminal } from "../../terminal.ts";
+import { versionLines } from "./versions.ts";
 
 export function queryText(cluster: WlbsSnapshot, fleet: FleetSnapshot): string {
   return isForPeople(fleet) ? terminalText(cluster, fleet) : pipedText(cluster, fleet);
@@ -31,6 +32,7 @@ function pipedText(cluster: WlbsSnapshot, fleet: ServicesAt & Pick<FleetSnapshot
     ...errors,
     table(["id", "host", "state", "", "buckets", "connections", "packets/s", ""], rows),
     ...rules.map((rule) => `rule ${rule.name}: ${ruleText(cluster, rule)}`),
+    ...versionLines(cluster),
   ].join("\n");
 }
 
@@ -49,6 +51,7 @@ function terminalText(cluster: WlbsSnapshot, fleet: FleetSnapshot): string {
     table(["id", "host", "state", "buckets", "connections", "packets/s", ""], rows),
     "",
     ...rules.map((rule) => `${serviceId(name, rule.name)}: ${ruleText(cluster, rule)}`),
+    ...versionLines(cluster),
     `diagnostics: ${mode}, ${state}, epoch ${epoch ?? "none"}`,
   ].join("\n");
 }

@@ -8,6 +8,7 @@ import { CopyValue } from "@bulkhead/ui/copy.tsx";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { TwoLines } from "@bulkhead/ui/two-lines.tsx";
 import { NodeLink } from "../../node-link.tsx";
+import { versionColumn } from "../../releases/version-column.tsx";
 import { MachineState } from "../../states/machine-state.tsx";
 import { HostMenu } from "../actions/host-menu.tsx";
 import { bucketCount, type Share } from "../buckets/bucket-model.ts";
@@ -143,7 +144,7 @@ export function HostsTable({ cluster, now, onAction, onQuery }: ViewProps) {
   return (
     <DataTable
       label={`Hosts of ${cluster.name}`}
-      columns={[...columns, actions]}
+      columns={[...columns.toSpliced(2, 0, ...versionColumn<Row>(cluster, ({ host }) => host.node)), actions]}
       rows={rows}
       rowKey={(row) => row.host.node}
       initialSort="ID"
