@@ -330,6 +330,8 @@ export interface FleetSnapshot {
   services: Service[];
   nodes: NodeSnapshot[];
   wlbs: WlbsSnapshot[];
+  /** Only in a brief snapshot, instead of `wlbs`: the clusters that have had a release. Absent if there are none. */
+  versions?: ClusterVersions[];
   mscs: MscsSnapshot[];
   /** The active maintenance windows; absent if there are none. */
   plannedWork?: readonly MaintenanceWindow[];
@@ -340,4 +342,8 @@ export interface FleetSnapshot {
     /** When this controller first saw the violation. */
     since?: number;
   })[];
+}
+
+export interface ClusterVersions extends Pick<WlbsSnapshot, "name" | "version"> {
+  hosts: Pick<WlbsHostSnapshot, "node" | "version" | "unfinishedVersion">[];
 }

@@ -23,7 +23,7 @@ test.each([
   ["wlbs.drainstop", {}],
   ["wlbs.shutdown", {}],
   ["wlbs.drain", { target: "all:80" }],
-])("%s reloads the unit until its connections have closed", async (verb, args) => {
+] as const)("%s reloads the unit until its connections have closed", async (verb, args) => {
   using cluster = new TestCluster();
   const host = await busyHost(cluster);
   expect(host.reloads.units).toEqual([]);

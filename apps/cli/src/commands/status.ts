@@ -56,7 +56,7 @@ export async function statusReport(
     name === undefined
       ? ""
       : `\n\n${services.map((each) => `${each.id}: ${proofText(each)} ${each.backup?.message ?? ""}`.trim()).join("\n")}`;
-  const versions = fleet.wlbs
+  const versions = (fleet.versions ?? fleet.wlbs)
     .filter((front) => name !== undefined && services.some(({ cluster }) => cluster === front.name))
     .flatMap(versionLines);
   return [`${statusText(services, { at: fleet.at, alerts })}${checks}${proofs}`, ...versions].join("\n");

@@ -2,6 +2,7 @@
 import { type FleetObject, fleetObjects } from "@bulkhead/core/names";
 import { tracked } from "@trpc/server";
 import * as z from "zod";
+import { hasVersions, versionsOf } from "../conditions/releases.ts";
 import { nameInput, resumeInput } from "../inputs.ts";
 import type { FleetSnapshot } from "../snapshot.ts";
 import { needs, router } from "../trpc.ts";
@@ -12,7 +13,9 @@ export const fleet = router({
     .input(z.object({ brief: z.boolean().optional() }).optional())
     .query(({ ctx, input }): FleetSnapshot => {
       if (!input?.brief) return ctx.fleet.snapshot();
-      return { ...ctx.fleet.snapshot({ skipsMetrics: true }), nodes: [], wlbs: [], mscs: [] };
+      const snapshot = ctx.fleet.snapshot({ skipsMetrics: true });
+      const versions = snapshot.wlbs.filter(hasVersions).map(versionsOf);
+      return { ...snapshot, nodes: [], wlbs: [], mscs: [], ...(versions.length > 0 && { versions }) };
     }),
 
   /** Every cluster, pair, node, port rule, group and resource, with its addresses and other names. */

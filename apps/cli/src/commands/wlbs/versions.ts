@@ -1,10 +1,10 @@
 /** Each host's version, as a line of its own, because scripts depend on the columns of the tables. */
-import type { WlbsSnapshot } from "@bulkhead/api";
+import type { ClusterVersions } from "@bulkhead/api";
 import { hasVersions, hostVersionText } from "@bulkhead/api/conditions";
 import { formatList, groupBy } from "@bulkhead/core/fleet";
 
 /** Empty for a cluster that has never had a release. */
-export function versionLines(cluster: WlbsSnapshot): string[] {
+export function versionLines(cluster: ClusterVersions): string[] {
   if (!hasVersions(cluster)) return [];
   const parts = [...groupBy(cluster.hosts, hostVersionText)].map(
     ([version, hosts]) => `${version} on ${formatList(hosts.map(({ node }) => node))}`,
