@@ -16,12 +16,12 @@ import { FormFooter } from "../actions/form-footer.tsx";
 import { type Outputs, useTRPC } from "../api/trpc.ts";
 import { focusOnce } from "../jobs/focus-once.ts";
 import { controlLabels } from "../jobs/job-controls.ts";
+import { PlannedMachines } from "../jobs/planned-machines.tsx";
 import { useRefreshJobs } from "../jobs/use-job.ts";
 import { useFleet } from "../live/live-provider.tsx";
 import { goTo } from "../navigation.ts";
 import { patchPath } from "../paths.ts";
 import { newForm, PatchFields, requestOf, scriptError } from "./patch-form.tsx";
-import { PlannedMachines } from "./planned-machines.tsx";
 
 export interface PatchSubject {
   /** Null lets the user choose clusters and pairs. */

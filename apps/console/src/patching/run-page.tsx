@@ -12,10 +12,10 @@ import { useHasPermission } from "../auth/role.ts";
 import { DrillPage } from "../drills/drill-page.tsx";
 import { controlLabels, controlOf, outsideRole } from "../jobs/job-controls.ts";
 import { JobProgress } from "../jobs/job-progress.tsx";
+import { OutputFrame, StepOutput } from "../jobs/step-output.tsx";
 import { type Job, useJobQuery, useRefreshJobs } from "../jobs/use-job.ts";
 import { ReleasePage } from "../releases/release-page.tsx";
 import { TextLink } from "../text-link.tsx";
-import { OutputFrame, StepOutput } from "./step-output.tsx";
 
 const breadcrumb = <TextLink href="/changes">Changes</TextLink>;
 

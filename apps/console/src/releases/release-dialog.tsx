@@ -11,9 +11,9 @@ import { EquivalentCommand } from "../actions/equivalent-command.tsx";
 import { FormFooter } from "../actions/form-footer.tsx";
 import { type Outputs, useTRPC } from "../api/trpc.ts";
 import { focusOnce } from "../jobs/focus-once.ts";
+import { PlannedMachines } from "../jobs/planned-machines.tsx";
 import { useRefreshJobs } from "../jobs/use-job.ts";
 import { goTo } from "../navigation.ts";
-import { PlannedMachines } from "../patching/planned-machines.tsx";
 import { patchPath } from "../paths.ts";
 
 const errorOf = (version: string | null): string | null =>

@@ -10,8 +10,8 @@ import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC } from "../api/trpc.ts";
 import { useHasPermission } from "../auth/role.ts";
 import { JobProgress } from "../jobs/job-progress.tsx";
+import { OutputFrame, StepOutput } from "../jobs/step-output.tsx";
 import type { Job } from "../jobs/use-job.ts";
-import { OutputFrame, StepOutput } from "../patching/step-output.tsx";
 import { wlbsViewPath } from "../paths.ts";
 import { TextLink } from "../text-link.tsx";
 

@@ -2,7 +2,7 @@
 import { Button } from "@bulkhead/ui/button.tsx";
 import { type ReactNode, useLayoutEffect, useRef, useState } from "react";
 import { ErrorNotice } from "../api/error-notice.tsx";
-import type { Job } from "../jobs/use-job.ts";
+import type { Job } from "./use-job.ts";
 
 /** A button that shows the output. It opens automatically when the step fails. */
 export function StepOutput({
