@@ -40,13 +40,14 @@ export interface HostSeries {
   connections: (number | null)[];
   bytesPerS: (number | null)[];
   share: (number | null)[];
+  responseMs: (number | null)[];
 }
 
 export interface ServiceMetrics {
   stepMs: number;
   /** The start of each step. */
   times: number[];
-  /** Empty for a group, because only port rules have metrics. */
+  /** A group's nodes have only `responseMs`. */
   hosts: HostSeries[];
 }
 

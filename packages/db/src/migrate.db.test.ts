@@ -303,3 +303,22 @@ it("generates the client offline, and exits immediately if it is up to date", ()
   const result = spawnSync(process.execPath, [script], { encoding: "utf8" });
   expect(result).toMatchObject({ status: 0, stdout: "", stderr: "" });
 });
+
+it("keeps the metrics that were stored without a response time", async () => {
+  const url = await emptyDatabase("released_samples");
+  await applyByHand(
+    url,
+    migrationNames().filter((name) => name < "20270104130000_response_times"),
+  );
+  await run(
+    url,
+    `insert into "ServiceSample" values (to_timestamp(60), 60, 'web/http', '{web-1}', '{3}', '{9}', '{1}')`,
+  );
+  await migrate(url);
+  const db = openDatabase(url);
+  const averages = await db.serviceHistory.averages("web/http", { from: 0, to: 120_000 }, 60_000);
+  await db.close();
+  expect(averages).toEqual([
+    { at: 60_000, host: "web-1", connections: 3, bytesPerS: 9, share: 1, responseMs: null },
+  ]);
+});

@@ -23,8 +23,8 @@ const sample = (at: number, connections: number, bytesPerS: number | null): Serv
   service: "web/http",
   at,
   hosts: [
-    { host: "web-1", connections, bytesPerS, share: 0.75 },
-    { host: "web-2", connections: null, bytesPerS: null, share: 0.25 },
+    { host: "web-1", connections, bytesPerS, share: 0.75, responseMs: connections * 2 },
+    { host: "web-2", connections: null, bytesPerS: null, share: 0.25, responseMs: null },
   ],
 });
 
@@ -49,11 +49,11 @@ it("averages old minutes per hour, deletes what has expired, and restores the re
   const restored = openDatabase(other.url);
   const averages = await restored.serviceHistory.averages("web/http", always, 60_000);
   await restored.close();
-  const idle = { host: "web-2", connections: null, bytesPerS: null, share: 0.25 };
+  const idle = { host: "web-2", connections: null, bytesPerS: null, share: 0.25, responseMs: null };
   expect(averages.sort((a, b) => a.at - b.at || a.host.localeCompare(b.host))).toEqual([
-    { at: old, host: "web-1", connections: 15, bytesPerS: 500, share: 0.75 },
+    { at: old, host: "web-1", connections: 15, bytesPerS: 500, share: 0.75, responseMs: 30 },
     { at: old, ...idle },
-    { at: now - 6 * day, host: "web-1", connections: 7, bytesPerS: 70, share: 0.75 },
+    { at: now - 6 * day, host: "web-1", connections: 7, bytesPerS: 70, share: 0.75, responseMs: 14 },
     { at: now - 6 * day, ...idle },
   ]);
 }, 60_000);

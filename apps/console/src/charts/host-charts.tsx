@@ -13,8 +13,10 @@ import { HostPlot } from "./host-plot.tsx";
 import { useRange } from "./range-tabs.tsx";
 import { axisTimeText } from "./time-text.ts";
 
+const milliseconds = (ms: number): string => `${ms < 10 ? Number(ms.toFixed(1)) : Math.round(ms)} ms`;
 const usage = { minAxisMax: 100, valueText: (value: number) => `${Math.round(value)} %` };
 const charts = {
+  responseMs: { title: "Response time", minAxisMax: 2, valueText: milliseconds },
   connections: { title: "Open connections", minAxisMax: 5, valueText: rate },
   bytesPerS: { title: "Traffic from clients", minAxisMax: 100, valueText: bytesPerSecond },
   share: { title: "Share of clients", minAxisMax: 0.05, valueText: (part: number) => percent(part, 1) },

@@ -143,10 +143,10 @@ function History({ fleet, service }: { fleet: FleetSnapshot; service: Service })
         <SummaryList items={totals(states)} />
       )}
       <StateTimeline history={{ ...states, from: range.from }} markers={markers} />
-      {service.tier === "wlbs" ? (
+      {service.tier === "wlbs" || metrics.hosts.length > 0 ? (
         <HostCharts
           history={metrics}
-          metrics={["connections", "bytesPerS", "share"]}
+          metrics={["responseMs", "connections", "bytesPerS", "share"]}
           range={range}
           markers={markerTimes}
         />

@@ -22,11 +22,13 @@ export interface HostSample {
   connections: number | null;
   /** Received from clients; null until there are two readings. */
   bytesPerS: number | null;
-  /** The part of the rule's buckets that the host owns, from 0 to 1. */
-  share: number;
+  /** The part of the rule's buckets that the host owns, from 0 to 1. Null for a group's node, and without a report. */
+  share: number | null;
+  /** The average of the outside checks that passed on this host; null if there were none. */
+  responseMs: number | null;
 }
 
-/** The hosts of one service that reported in the minute that begins at `at`. */
+/** The hosts of one service that reported or were checked in the minute that begins at `at`. */
 export interface ServiceSample {
   service: string;
   at: number;

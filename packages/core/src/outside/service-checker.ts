@@ -185,8 +185,8 @@ export class ServiceChecker {
     return sourcePorts.map((sourcePort) => ({ ...endpoint, sourcePort, timeoutMs, request }));
   }
 
-  /** Call it only if neither the nodes nor the table have changed during the round. */
-  end(round: Round, end: RoundEnd): void {
+  /** Call it only if neither the nodes nor the table have changed during the round. Returns the round's attempts. */
+  end(round: Round, end: RoundEnd): Attempt[] {
     const attempts = [...round.checks].flatMap(([observer, checks]) =>
       checks.flatMap((check, index) => {
         const result = end.results.get(observer)?.[index];
@@ -207,6 +207,7 @@ export class ServiceChecker {
     // The first result of an observer only shows its address, so it has not covered every host yet.
     if (!this.#hasNewSource) this.#roundsSinceChange += 1;
     this.#evidence = null;
+    return attempts;
   }
 
   #nextSampled(votes: readonly Vote[]): string | null {

@@ -85,13 +85,15 @@ export function serviceHistoryStore(client: Client, mayChange: () => Promise<voi
         connections: hosts.map(({ connections }) => connections),
         bytesPerS: hosts.map(({ bytesPerS }) => bytesPerS),
         share: hosts.map(({ share }) => share),
+        responseMs: hosts.map(({ responseMs }) => responseMs),
       }));
       await mayChange();
       await client.$executeRaw`
-        insert into "ServiceSample" ("at", "seconds", "service", "hosts", "connections", "bytesPerS", "share")
-        select to_timestamp("at" / 1000), 60, "service", "hosts", "connections", "bytesPerS", "share"
+        insert into "ServiceSample" ("at", "seconds", "service", "hosts", "connections", "bytesPerS", "share", "responseMs")
+        select to_timestamp("at" / 1000), 60, "service", "hosts", "connections", "bytesPerS", "share", "responseMs"
         from json_to_recordset(${JSON.stringify(rows)}::json)
-          as given("at" float8, "service" text, "hosts" text[], "connections" real[], "bytesPerS" real[], "share" real[])
+          as given("at" float8, "service" text, "hosts" text[], "connections" real[], "bytesPerS" real[], "share" real[],
+            "responseMs" real[])
         on conflict do nothing`;
     },
 
@@ -99,10 +101,11 @@ export function serviceHistoryStore(client: Client, mayChange: () => Promise<voi
     averages(service: string, { from, to }: TimeRange, stepMs: number): Promise<HostAverage[]> {
       return client.$queryRaw`
         select floor(extract(epoch from "at")::float8 * 1000 / ${stepMs}::float8) * ${stepMs}::float8 as "at", one."host",
-          avg(one."connections") as "connections", avg(one."bytesPerS") as "bytesPerS", avg(one."share") as "share"
+          avg(one."connections") as "connections", avg(one."bytesPerS") as "bytesPerS", avg(one."share") as "share",
+          avg(one."responseMs") as "responseMs"
         from "ServiceSample" as sample,
-          unnest(sample."hosts", sample."connections", sample."bytesPerS", sample."share")
-            as one("host", "connections", "bytesPerS", "share")
+          unnest(sample."hosts", sample."connections", sample."bytesPerS", sample."share", sample."responseMs")
+            as one("host", "connections", "bytesPerS", "share", "responseMs")
         where "service" = ${service} and "at" >= ${toDate(from)} and "at" < ${toDate(to)}
         group by 1, 2`;
     },
@@ -200,14 +203,16 @@ export async function expireServiceHistory(
       delete from "ServiceSample" where "seconds" = 60 and "at" < ${toDate(minuteSamplesFrom(now))} returning *
     ), hours as (
       select date_bin('1 hour', "at", 'epoch') as "hour", "service", one."host",
-        avg(one."connections") as "connections", avg(one."bytesPerS") as "bytesPerS", avg(one."share") as "share"
+        avg(one."connections") as "connections", avg(one."bytesPerS") as "bytesPerS", avg(one."share") as "share",
+        avg(one."responseMs") as "responseMs"
       from minutes,
-        unnest(minutes."hosts", minutes."connections", minutes."bytesPerS", minutes."share")
-          as one("host", "connections", "bytesPerS", "share")
+        unnest(minutes."hosts", minutes."connections", minutes."bytesPerS", minutes."share", minutes."responseMs")
+          as one("host", "connections", "bytesPerS", "share", "responseMs")
       group by 1, 2, 3
     )
-    insert into "ServiceSample" ("at", "seconds", "service", "hosts", "connections", "bytesPerS", "share")
-    select "hour", 3600, "service", array_agg("host"), array_agg("connections"), array_agg("bytesPerS"), array_agg("share")
+    insert into "ServiceSample" ("at", "seconds", "service", "hosts", "connections", "bytesPerS", "share", "responseMs")
+    select "hour", 3600, "service", array_agg("host"), array_agg("connections"), array_agg("bytesPerS"), array_agg("share"),
+      array_agg("responseMs")
     from hours group by "hour", "service"
     on conflict do nothing`;
   const serviceSamples = await client.$executeRaw`

@@ -23,6 +23,7 @@ export function startServiceHistory(
     ...base,
     readUsage: usageReader({ ...base, hub }, { updates: "skip" }),
   });
+  outside.onRound.add((service, attempts) => sampler.responseTimes.add(service, attempts));
   monitor.onChange.add((change) => periods.changed(change));
   const history = historyService({
     ...base,

@@ -1,4 +1,5 @@
 import type { ServiceSample } from "@bulkhead/core/history";
+import type { Attempt } from "@bulkhead/core/outside";
 import { noFlow } from "@bulkhead/core/wlbs";
 import { silentLogger, systemClock } from "@bulkhead/runtime";
 import { expect, it } from "vitest";
@@ -37,7 +38,36 @@ it("parses each host once a minute, and stores rates across a counter reset and 
   expect({ parsed, writes }).toEqual({ parsed: 5, writes: 3 });
   expect(stored.map(({ hosts }) => hosts)).toEqual(
     [null, 1_000, 1_000, null, 1_000].map((bytesPerS) => [
-      { host: "web-1", connections: 0, bytesPerS, share: 1 },
+      { host: "web-1", connections: 0, bytesPerS, share: 1, responseMs: null },
     ]),
   );
+});
+
+it("stores each minute's average of the outside checks that passed, also for a group and a silent host", async () => {
+  let now = 0;
+  const stored: ServiceSample[] = [];
+  const clock = { ...systemClock, nowMs: () => now, monotonicMs: () => now };
+  const wlbs = { cluster: "web", hosts: [{ node: "web-1" }, { node: "web-2" }], rules: [{ name: "http" }] };
+  const mscs = { cluster: "data", nodes: [{ node: "db-1" }, { node: "db-2" }], groups: [{ name: "sql" }] };
+  const policies = { "web-1": { service: "wlbs", wlbs }, "db-1": { service: "mscs", mscs } };
+  const sampler = new Sampler({
+    db: { serviceHistory: { addSamples: async (samples) => void stored.push(...samples) } },
+    fleetCache: { applied: { plan: { policies } } as unknown as AppliedPlan },
+    live: new LiveFleet(clock, { notify() {} } as ChangeFeed),
+    clock,
+    log: silentLogger,
+  });
+  const attempt = (node: string, ms: number, outcome = "passed") =>
+    ({ node, result: { outcome, ms } }) as Attempt;
+  sampler.check();
+  sampler.responseTimes.add("web/http", [attempt("web-1", 100), attempt("web-2", 1, "failed")]);
+  sampler.responseTimes.add("web/http", [attempt("web-1", 300)]);
+  sampler.responseTimes.add("data/sql", [attempt("db-2", 2)]);
+  for (now of [60_000, 120_000]) sampler.check();
+  await sampler.close();
+  const unreported = { connections: null, bytesPerS: null, share: null };
+  expect(stored).toEqual([
+    { service: "web/http", at: 60_000, hosts: [{ host: "web-1", ...unreported, responseMs: 200 }] },
+    { service: "data/sql", at: 60_000, hosts: [{ host: "db-2", ...unreported, responseMs: 2 }] },
+  ]);
 });

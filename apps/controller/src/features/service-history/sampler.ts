@@ -1,14 +1,15 @@
-/** Reads each host's connections, traffic and share per port rule once a minute, and stores them in one batch per minute. */
+/** Reads each host's connections, traffic, share and response time per service once a minute, and stores them in one batch per minute. */
 import type { HostSample, ServiceSample } from "@bulkhead/core/history";
 import { serviceId } from "@bulkhead/core/services";
 import { BUCKET_COUNT, type WlbsPolicy, type WlbsStatus } from "@bulkhead/core/wlbs";
 import type { Db } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import type { FleetCache } from "../../base/fleet-cache.ts";
-import { wlbsClusters } from "../../base/plan-clusters.ts";
+import { mscsPairs, wlbsClusters } from "../../base/plan-clusters.ts";
 import { hostReports } from "../../base/reports/host-reports.ts";
 import type { LiveFleet } from "../../base/reports/live-fleet.ts";
 import { BatchWriter } from "./batch-writer.ts";
+import { ResponseTimes } from "./response-times.ts";
 
 const minuteMs = 60_000;
 /** Bounds memory while the database is down. */
@@ -28,12 +29,15 @@ interface Counters {
   bytes: Map<string, number>;
 }
 
+type Reported = Omit<HostSample, "responseMs">;
+
 interface Reading {
   minute: number;
   hosts: Map<string, Counters>;
 }
 
 export class Sampler {
+  readonly responseTimes = new ResponseTimes();
   readonly #options: SamplerOptions;
   readonly #writer: BatchWriter;
   /** By cluster. */
@@ -59,6 +63,9 @@ export class Sampler {
     }
     this.#readings = readings;
     const minute = Math.floor(now / minuteMs);
+    if (minute !== this.#writtenMinute)
+      for (const { cluster, nodes, groups } of mscsPairs(fleetCache.applied?.plan))
+        for (const { name } of groups) this.#add({ service: serviceId(cluster, name), minute, nodes }, []);
     this.#writer.check(minute !== this.#writtenMinute);
     this.#writtenMinute = minute;
   }
@@ -74,7 +81,7 @@ export class Sampler {
       fresh ? [{ host: host.node, status: fresh, counters: countersOf(fresh, entry?.statusAt ?? 0) }] : [],
     );
     for (const { name } of policy.rules) {
-      const hosts = reports.map(({ host, status, counters }): HostSample => {
+      const hosts = reports.map(({ host, status, counters }): Reported => {
         const rule = status.rules.find((each) => each.name === name);
         return {
           host,
@@ -83,11 +90,23 @@ export class Sampler {
           share: (rule?.ownedCount ?? 0) / BUCKET_COUNT,
         };
       });
-      if (hosts.length > 0)
-        this.#unsaved.push({ service: serviceId(policy.cluster, name), at: minute * minuteMs, hosts });
+      this.#add({ service: serviceId(policy.cluster, name), minute, nodes: policy.hosts }, hosts);
     }
-    this.#unsaved = this.#unsaved.slice(-unsavedMax);
     return { minute, hosts: new Map(reports.map(({ host, counters }) => [host, counters])) };
+  }
+
+  #add(
+    { service, minute, nodes }: { service: string; minute: number; nodes: readonly { node: string }[] },
+    reported: readonly Reported[],
+  ): void {
+    const times = this.responseTimes.take(service);
+    const hosts = nodes.flatMap(({ node: host }): HostSample[] => {
+      const [own, responseMs] = [reported.find((one) => one.host === host), times.get(host) ?? null];
+      if (!own && responseMs === null) return [];
+      return [{ host, connections: null, bytesPerS: null, share: null, ...own, responseMs }];
+    });
+    if (hosts.length > 0) this.#unsaved.push({ service, at: minute * minuteMs, hosts });
+    if (this.#unsaved.length > unsavedMax) this.#unsaved.shift();
   }
 
   async #write(): Promise<void> {

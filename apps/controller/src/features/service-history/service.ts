@@ -182,6 +182,7 @@ async function readMetrics({ db, clock }: HistoryServiceOptions, { id }: Service
       connections: series("connections"),
       bytesPerS: series("bytesPerS"),
       share: series("share"),
+      responseMs: series("responseMs"),
     };
   });
   return {

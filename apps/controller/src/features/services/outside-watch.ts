@@ -34,6 +34,8 @@ const earlyMs = 500;
 export class OutsideWatch {
   /** The evidence about a service has changed. */
   readonly onChange = new Hook<[service: string]>();
+  /** A round of checks has ended. */
+  readonly onRound = new Hook<[service: string, attempts: Attempt[]]>();
   readonly #options: OutsideWatchOptions;
   #watched = new Map<string, Watched>();
   #cancelStart: (() => void) | null = null;
@@ -74,6 +76,10 @@ export class OutsideWatch {
     watched.checker.recheck();
     this.#restart(watched);
     this.onChange.emit(service);
+  }
+
+  targets(): OutsideTarget[] {
+    return [...this.#watched.values()].map(({ checker }) => checker.target);
   }
 
   hasWorked(service: string): boolean {
@@ -144,11 +150,12 @@ export class OutsideWatch {
     // The connections may have gone to other hosts than intended.
     if (this.#tableOf(watched) !== table) return;
     const before = JSON.stringify(checker.evidence);
-    checker.end(round, {
+    const attempts = checker.end(round, {
       now: clock.nowMs(),
       results,
       servedAt: (node, family) => this.#servedAt(target, node, family),
     });
+    this.onRound.emit(target.service, attempts);
     if (JSON.stringify(checker.evidence) !== before) this.onChange.emit(target.service);
     if (checker.dueAt <= clock.nowMs()) this.#startSoon();
   }
