@@ -1,7 +1,12 @@
 /** Outside checks against real servers on loopback. */
+import { execFileSync } from "node:child_process";
 import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer as createHttpServer } from "node:http";
+import { createServer as createHttpsServer } from "node:https";
 import { type AddressInfo, createServer, type Server } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import type { Wall } from "@bulkhead/core/fleet";
 import type { CheckResult } from "@bulkhead/core/outside";
 import { expect, it, onTestFinished } from "vitest";
@@ -110,3 +115,38 @@ it.each(["../agent.env", "/etc/hostname", ".hidden"])(
     expect(await send({ port: 1, request })).toMatchObject({ code: "bad-params" });
   },
 );
+
+it("describes its own server's certificate and chain, even if the page fails", async () => {
+  const directory = mkdtempSync(join(tmpdir(), "bulkhead-served-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const read = (name: string): string => readFileSync(join(directory, name), "utf8");
+  const key = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90";
+  for (const [name, more] of [
+    ["root", ""],
+    ["middle", " -CA root.pem -CAkey root.key"],
+    [
+      "shop",
+      " -CA middle.pem -CAkey middle.key -addext subjectAltName=DNS:Shop.example.org,IP:192.0.2.1,DNS:*.example.org",
+    ],
+  ]) {
+    const command = `req -x509 ${key} -subj /CN=${name} -keyout ${name}.key -out ${name}.pem${more}`;
+    execFileSync("openssl", command.split(" "), { cwd: directory, stdio: "ignore" });
+  }
+  async function servedWith(...chain: string[]): Promise<CheckResult["served"]> {
+    const files = { key: read(`${chain[0]}.key`), cert: chain.map((name) => read(`${name}.pem`)).join("") };
+    const port = await listen(createHttpsServer(files, (_, response) => response.writeHead(502).end()));
+    return (
+      await check({ port, request: { ...http, tls: { serverName: "shop.example.org", authority: "any" } } })
+    )?.served;
+  }
+  const full = await servedWith("shop", "middle");
+  expect(full).toMatchObject({
+    names: ["*.example.org", "shop.example.org"],
+    authority: "root",
+    isSelfSigned: false,
+    isPublic: false,
+  });
+  expect(Math.round(((full?.expiresAt ?? 0) - (full?.issuedAt ?? 0)) / 86_400_000)).toBe(90);
+  expect(await servedWith("shop")).toMatchObject({ authority: "middle" });
+  expect(await servedWith("root")).toMatchObject({ names: [], isSelfSigned: true });
+});

@@ -1,10 +1,12 @@
-/** Connects to the other tier's services as a client, when the controller asks. */
+/** Connects to the other tier's services as a client, or to this host's own for its certificate, when the controller asks. */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { errorText, type Wall } from "@bulkhead/core/fleet";
+import { TLSSocket } from "node:tls";
+import { errorText, type ServedCertificate, type Wall } from "@bulkhead/core/fleet";
 import type { CheckResult, OutsideCheck } from "@bulkhead/core/outside";
 import { type CheckOutcome, type CheckTarget, checkHttp } from "@bulkhead/net";
 import { checkQuietly, sourceAddressFor } from "@bulkhead/net/client-checks";
+import { servedCertificate } from "@bulkhead/net/served-certificate";
 import { type CommandResult, parseOutsideChecks } from "@bulkhead/protocol";
 
 export interface Observer {
@@ -49,7 +51,11 @@ function skipped(text: string): CheckResult {
 async function run(check: OutsideCheck, source: string, observer: Observer): Promise<CheckResult> {
   const { address, port, sourcePort: localPort, timeoutMs, request } = check;
   const startedAt = observer.monotonicMs();
-  const seen = { connectedAt: null as number | null, localError: null as string | null };
+  const seen = {
+    connectedAt: null as number | null,
+    localError: null as string | null,
+    served: null as ServedCertificate | null,
+  };
   const target: CheckTarget = {
     address,
     port,
@@ -58,6 +64,11 @@ async function run(check: OutsideCheck, source: string, observer: Observer): Pro
     timeoutMs,
     onSocket(socket) {
       socket.once("connect", () => (seen.connectedAt = observer.monotonicMs()));
+      // Only a connection to one of the machine's own addresses has that address as its source.
+      if (source === address && socket instanceof TLSSocket && request.kind === "http")
+        socket.once("secureConnect", () => {
+          seen.served = servedCertificate(socket, request.tls?.serverName ?? null);
+        });
       socket.once("error", ({ code = "" }: NodeJS.ErrnoException) => {
         if (localErrors.includes(code)) seen.localError = code;
       });
@@ -78,6 +89,7 @@ async function run(check: OutsideCheck, source: string, observer: Observer): Pro
     isConnected: seen.connectedAt !== null,
     ...(!ok && { isTimeout }),
     ...more,
+    ...(seen.served && { served: seen.served }),
   };
 }
 

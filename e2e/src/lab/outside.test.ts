@@ -90,6 +90,38 @@ describe.skipIf(!tiers.includes("back"))("outside checks", () => {
     },
   );
 
+  it("name the host whose certificate differs, although affinity hides it from the observers", async () => {
+    const request = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 90";
+    const authority = await outputOf("web-1", ["sh", "-c", `${request} -subj /CN=Lab -keyout - 2>/dev/null`]);
+    for (const node of webHosts) await outputOf(node, ["sh", "-c", "cat > /run/lab-ca.pem"], authority);
+    const issue = (nodes: readonly string[], signer: string) =>
+      shell(nodes, `${request} ${signer} -subj /CN=shop -keyout /run/shop.key -out /run/shop.pem`);
+    await issue(["web-1", "web-3"], "-CA /run/lab-ca.pem");
+    await issue(["web-2"], "");
+    await runOnHosts(
+      "outside-tls",
+      `import { readFileSync as read } from "node:fs";
+      import { createServer } from "node:https";
+      const files = () => ({ key: read("/run/shop.key"), cert: read("/run/shop.pem") });
+      const server = createServer(files(), (_, response) => response.end()).listen(8444, "::");
+      process.on("SIGHUP", () => server.setSecureContext(files()));`,
+    );
+    await withRules(
+      "tls: { ports: 8444, protocol: tcp, affinity: single, outsideCheck: { https: { path: / } } }",
+    );
+    const named = expect.poll(
+      async () =>
+        (await query<{ problems: { code: string; message: string }[] }>("fleet.snapshot")).problems
+          .filter(({ code }) => code === "certificate-differs")
+          .map(({ message }) => message),
+      { timeout: 30_000, interval: 250 },
+    );
+    await named.toEqual([expect.stringContaining("The certificate on web-2 is self-signed.")]);
+    await issue(["web-2"], "-CA /run/lab-ca.pem");
+    await shell(["web-2"], "systemctl kill -s HUP outside-tls");
+    await named.toEqual([]);
+  });
+
   it("warn of a firewalled standby, and undo a move to it", async () => {
     await waitUntilChecked("data/sql");
     const before = await owner();

@@ -1,5 +1,7 @@
 /** Decides when a server's certificate needs attention. */
 
+export type { ServedCertificate } from "./schema-parts.ts";
+
 const certificateWarningDays = 21;
 
 export interface ExpiringCertificate {
@@ -8,6 +10,14 @@ export interface ExpiringCertificate {
   /** It has expired, and clients verify it. Those of a self-signed certificate usually don't. */
   isRejected: boolean;
 }
+
+/** How a host's certificate differs from those of the other hosts. */
+export type CertificateDifference = { node: string } & (
+  | { kind: "self-signed" }
+  | { kind: "not-renewed"; expiresAt: number }
+  | { kind: "untrusted" | "other-authority"; authority: string }
+  | { kind: "missing-names"; names: string[] }
+);
 
 /** Null while the certificate is valid for long enough. */
 export function expiringCertificate(

@@ -39,6 +39,22 @@ export const signature = z
 
 export const expiringCertificate = z.object({ expiresAt: count, isRejected: z.boolean() });
 
+/** What clients check in a certificate. Times are in epoch milliseconds. */
+export const servedCertificate = z.object({
+  /** The name that was requested with SNI. */
+  serverName: z.string().max(253).nullable(),
+  /** Its DNS names, in lowercase. */
+  names: z.array(z.string().max(253)).max(250),
+  /** The issuer of the last certificate in its chain. That is the root CA, unless the chain is incomplete. */
+  authority: z.string().max(200),
+  isSelfSigned: z.boolean(),
+  /** It is valid now, and its chain leads to a CA that browsers trust. */
+  isPublic: z.boolean(),
+  issuedAt: count.max(8.64e15),
+  expiresAt: count.max(8.64e15),
+});
+export type ServedCertificate = z.infer<typeof servedCertificate>;
+
 /** An array with the standard length limit. */
 export function rows<T extends z.ZodType>(row: T): z.ZodArray<T> {
   return z.array(row).max(4096);

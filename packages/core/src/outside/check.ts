@@ -1,6 +1,12 @@
 /** One connection that an observer makes, and its result. */
 import * as z from "zod";
-import { address, expiringCertificate, port, programOutput } from "../fleet/schema-parts.ts";
+import {
+  address,
+  expiringCertificate,
+  port,
+  programOutput,
+  servedCertificate,
+} from "../fleet/schema-parts.ts";
 
 export const checksPerCommandMax = 256;
 
@@ -61,6 +67,8 @@ const result = z.object({
   /** The server sent data without being asked. */
   isGreeted: z.boolean().exactOptional(),
   certificate: expiringCertificate.exactOptional(),
+  /** Present if the address is the machine's own, and its server completed a TLS handshake. Absent from agents up to 0.5. */
+  served: servedCertificate.exactOptional(),
 });
 export type CheckResult = z.infer<typeof result>;
 export const checkResults = z.array(result).max(checksPerCommandMax);

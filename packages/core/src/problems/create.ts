@@ -1,13 +1,14 @@
 /** Creates problems with the defaults and the text of their code. */
 import type { Place, Problem } from "./problem.ts";
 import { type ProblemCode, problemCodes } from "./registry.ts";
+import { certificateTexts } from "./texts/certificates.ts";
 import { controllerTexts } from "./texts/controller.ts";
 import { hostTexts } from "./texts/hosts.ts";
 import { nodeTexts } from "./texts/nodes.ts";
 import { pairTexts } from "./texts/pairs.ts";
 import type { ProblemText, Text } from "./texts/text.ts";
 
-const texts = { ...controllerTexts, ...hostTexts, ...nodeTexts, ...pairTexts };
+const texts = { ...certificateTexts, ...controllerTexts, ...hostTexts, ...nodeTexts, ...pairTexts };
 
 export type ProblemFacts = Partial<
   Pick<Problem, "severity" | "subject" | "nodes" | "concerns" | "evidence" | "since">

@@ -2,6 +2,7 @@
 
 import type { Base, Feature } from "../../base/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
+import { CertificateWatch } from "./certificate-watch.ts";
 import { KnownPaths } from "./known-paths.ts";
 import { ServiceMonitor } from "./monitor.ts";
 import { Observers } from "./observers.ts";
@@ -30,6 +31,7 @@ export async function startServices(
   const observers = new Observers({ ...base, hub });
   const outside = new OutsideWatch({ ...base, observers, paths });
   const monitor = new ServiceMonitor({ ...base, outside }, await base.db.serviceHistory.newServices());
+  const certificates = new CertificateWatch({ ...base, observers, targets: () => outside.targets() });
   const unitLogs = new UnitLogs({ ...base, readLogs });
   hub.onStatus.add((node) => monitor.reported(node));
   outside.onChange.add((service) => monitor.checked(service));
@@ -46,9 +48,11 @@ export async function startServices(
     tick() {
       monitor.tick();
       outside.tick();
+      certificates.tick();
       unitLogs.tick(monitor.list());
       void paths.save();
     },
+    problems: () => certificates.problems(),
     async stop() {
       monitor.stop();
       outside.stop();

@@ -91,8 +91,25 @@ export const riskCodes = {
     severity: "warn",
     impact: "Queries through it can fail during planned work.",
     causes:
-      "It is not running, pools by session, has no database on the group's address, or drops waiting clients too soon.",
+      "It is not running, pools by session on only some machines, has no database on the group's address, or drops waiting clients too soon.",
     fix: "[Set up PgBouncer](../guides/pgbouncer.md).",
+    incident: "never",
+  },
+  "transaction-pooling": {
+    title: "PgBouncer pools by transaction",
+    severity: "note",
+    impact: "None, unless the application keeps state in its database sessions.",
+    causes: "`pool_mode` is `transaction` or `statement`, so clients share server connections.",
+    fix: "Check [what that breaks](../guides/pgbouncer.md#choose-a-pool-mode), and accept the risk if it is safe.",
+    incident: "never",
+  },
+  "pool-session-state": {
+    title: "Transaction pooling breaks the application",
+    severity: "warn",
+    impact: "Queries can wait for a lock that is never released, or run with another client's settings.",
+    causes:
+      "An idle server connection of PgBouncer holds an advisory lock, or has just run SET, LISTEN, PREPARE or CREATE TEMPORARY TABLE.",
+    fix: "[Use session mode](../guides/pgbouncer.md#choose-a-pool-mode), or connect without PgBouncer.",
     incident: "never",
   },
   "no-probe": {

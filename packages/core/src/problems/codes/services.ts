@@ -69,6 +69,15 @@ export const serviceCodes = {
     causes: "An HTTPS probe or outside check got a certificate that is valid for at most 21 more days.",
     fix: "Renew the certificate on the nodes that the message names, and reload the server.",
   },
+  "certificate-differs": {
+    title: "A host's certificate differs from the others'",
+    severity: "warn",
+    impact: "Clients of that host can get a certificate error, now or when the certificate expires.",
+    causes:
+      "The host still has a self-signed placeholder, missed a renewal or a reload, uses another CA, sends an incomplete chain, or lacks a name.",
+    fix: "Replace the certificate on the hosts that the message names, and reload the server. See [what is compared](outside-checks.md#compare-certificates).",
+    incident: "delayed",
+  },
   "service-off": {
     title: "A port rule is off",
     severity: "note",
