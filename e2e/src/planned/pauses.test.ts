@@ -142,6 +142,35 @@ it("moves although a host is frozen and another pools by session, and names both
   expect(errors).toEqual([]);
 });
 
+it("costs one reconnect in session mode, without a pause or any advice", async () => {
+  for (const host of webHosts) {
+    onTestFinished(() => sh(host, "systemctl restart pgbouncer").then(() => undefined));
+    await askPooler(host, "SET pool_mode = 'session'");
+  }
+  expect(await cli(0, "doctor", "web", "--json")).not.toContain("PgBouncer");
+  // Its logins fail during the move, after which PgBouncer would reject clients for 15 s.
+  const client = `while sleep 0.1; do psql -XAt '${pooled}' -c 'SELECT extract(epoch FROM now())'; done >/tmp/served`;
+  await sh("web-1", `systemd-run -q --unit reconnecting --collect sh -c "${client}"`);
+  onTestFinished(() => sh("web-1", "systemctl stop reconnecting").then(() => undefined));
+  const served = async (): Promise<number[]> =>
+    (await sh("web-1", "cat /tmp/served")).trim().split("\n").map(Number);
+  await expect.poll(async () => (await served()).length, soon).toBeGreaterThan(1);
+  expect(await cli(0, "move", "sql")).not.toMatch(/PgBouncer|paused/);
+  const movedAt = Date.now() / 1000;
+  await expect.poll(async () => (await served()).at(-1), soon).toBeGreaterThan(movedAt);
+  const times = await served();
+  const gapS = Math.max(...times.slice(1).map((at, index) => at - (times[index] ?? at)));
+  console.log(`Longest gap in session mode: ${gapS.toFixed(1)} s`);
+  expect(gapS).toBeLessThan(12);
+});
+
+it("warns of an advisory lock that transaction pooling has stranded", async () => {
+  expect(await cli(0, "doctor", "web", "--json")).toContain("transaction-pooling");
+  onTestFinished(() => sh("web-2", "systemctl restart pgbouncer").then(() => undefined));
+  await sh("web-2", `psql -X '${pooled}' -c 'SELECT pg_advisory_lock(1)'`);
+  expect(await cli(0, "doctor", "web")).toContain("web-2: 1 idle server connection with an advisory lock");
+});
+
 it("ends a pause at its deadline without the controller, the agent or the session's own process", async () => {
   await deploy((yaml) =>
     yaml.replace("pgbouncer: true", "pgbouncer: { finishS: 6, maxPauseS: 7, longTransactions: give-up }"),

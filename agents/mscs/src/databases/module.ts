@@ -10,6 +10,7 @@ import { createUser } from "./create.ts";
 import { removeUnusedPasswords, writeDeclaredFiles } from "./declared-files.ts";
 import { Requests } from "./requests.ts";
 import { readServerLog } from "./server-log.ts";
+import { readSessionState } from "./session-state.ts";
 import { readSourceFacts } from "./source-facts.ts";
 import { StatusReader } from "./status.ts";
 import { findTarget, type Machine, pairOf, requireTarget, type Target, targetsOf } from "./target.ts";
@@ -70,6 +71,8 @@ export function createDatabaseModule(machine: Machine, backups: Backups): Databa
         return requests.restartReplica(targetOf(request)).then(() => ({}));
       case "cutOver":
         return requests.cutOver(targetOf(request)).then(() => ({}));
+      case "sessionState":
+        return readSessionState(machine, targetOf(request));
       case "source":
         return readSourceFacts(machine, targetOf(request));
       case "create":

@@ -118,6 +118,15 @@ query_wait_timeout = 10
     expect(await queryAll()).toEqual(served);
   });
 
+  it("name the backends that clients share, and none in session mode", async () => {
+    const pid = Number(await sql("shop", "select pg_backend_pid()"));
+    const open = (): Promise<PoolReport> => new PoolSession(record()).run(request("open"));
+    expect((await open()).sharedServers).toContainEqual({ database: "shop", address: "127.0.0.1", pid });
+    await ask((query) => query("SET pool_mode = 'session'"));
+    await queryAll();
+    expect((await open()).sharedServers).toEqual([]);
+  });
+
   it("serve queries after the longest pause", async () => {
     const session = await pausedSession({ maxPauseMs: 2_000 });
     await until(async () =>

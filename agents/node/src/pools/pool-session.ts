@@ -11,6 +11,7 @@ import {
   hasWildcard,
   readDatabases,
   readSetting,
+  readSharedServers,
   readTransactions,
 } from "./read-pools.ts";
 import { consoleTimeoutMs, resumeDatabases, type UndoRecord, undo, writeRecord } from "./undo-record.ts";
@@ -44,6 +45,8 @@ export class PoolSession {
       reconnect: () => this.#reconnect(),
       close: () => this.#resume(false),
     };
+    // Only the doctor reads the list, and a pause must not wait for a longer answer.
+    delete this.#report.sharedServers;
     await steps[request.step]();
     return this.#report;
   }
@@ -73,6 +76,7 @@ export class PoolSession {
     await this.#ask(async (query) => {
       this.#databases = await readDatabases(query, addresses);
       this.#report.databases = this.#databases.map(({ name, state }) => ({ name, state }));
+      this.#report.sharedServers = await readSharedServers(query, this.#databases);
       if (this.#databases.some(({ minSize }) => minSize > 0)) this.#report.hasMinimum = true;
       if (this.#databases.length === 0) this.#report.hasWildcard = await hasWildcard(query, addresses);
       if ((await readSetting(query, "so_reuseport")) === "1")

@@ -72,6 +72,26 @@ async function addressesOf(host: string): Promise<string[]> {
   return found.flatMap(({ address }) => canonicalAddress(address) ?? []);
 }
 
+/** The server connections of the pools that are not in session mode. */
+export async function readSharedServers(
+  query: ConsoleQuery,
+  databases: readonly Database[],
+): Promise<NonNullable<PoolReport["sharedServers"]>> {
+  const keyOf = ({ database, user }: Record<string, unknown>): string => JSON.stringify([database, user]);
+  const shared = new Set(
+    (await query("SHOW POOLS")).filter((pool) => pool["pool_mode"] !== "session").map(keyOf),
+  );
+  return (await query("SHOW SERVERS"))
+    .filter(
+      (server) => shared.has(keyOf(server)) && databases.some(({ name }) => name === server["database"]),
+    )
+    .flatMap(({ database, addr, remote_pid: pid }) => {
+      const address = canonicalAddress(String(addr));
+      return address && Number(pid) > 0 ? { database: String(database), address, pid: Number(pid) } : [];
+    })
+    .slice(0, 1_000);
+}
+
 /** In transaction mode, a client is linked to a server for exactly one transaction. */
 export async function readTransactions(
   query: ConsoleQuery,

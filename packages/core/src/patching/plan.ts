@@ -123,7 +123,8 @@ const say = defineMessages({
     `No group moves, but ${pairs.length > 1 ? `the pairs ${formatList(pairs)} are` : "the pair is"} not protected meanwhile.`,
   "groups-move": (pair: string, groups: string[], peer: string) =>
     `${serviceList(pair, groups)} ${groups.length > 1 ? "move" : "moves"} to ${peer}: open connections close, and new ones wait.`,
-  pooled: (services: string[]) => `The clients of ${formatList(services)} stay connected to PgBouncer.`,
+  pooled: (services: string[]) =>
+    `The clients of ${formatList(services)} stay connected to PgBouncer, unless it is in session mode.`,
   unprotected: () => "The pair is not protected meanwhile.",
   reindex: (node: string) => reindexText(node),
 });

@@ -28,9 +28,7 @@ export function poolersOf({ intent, policies }: Plan, isWanted: (group: string) 
       .filter(isWanted)
       .flatMap((name) => groups.get(name) ?? [])
       .filter(mayRunPostgres);
-    const addresses = groupAddresses(used).flatMap(
-      (text) => canonicalAddress(text.replace(/\/.*/, "")) ?? [],
-    );
+    const addresses = poolAddresses(used);
     const settings = poolSettingsOf(pgbouncer);
     const nodes =
       getOwn(intent.mscs, cluster)?.nodes ?? Object.keys(getOwn(intent.wlbs, cluster)?.hosts ?? {});
@@ -44,6 +42,11 @@ export function poolersOf({ intent, policies }: Plan, isWanted: (group: string) 
     }
   }
   return [...found.values()].filter(({ addresses }) => addresses.length > 0);
+}
+
+/** The groups' addresses, in the form in which machines report them. */
+export function poolAddresses(groups: readonly MscsGroup[]): string[] {
+  return groupAddresses(groups).flatMap((text) => canonicalAddress(text.replace(/\/.*/, "")) ?? []);
 }
 
 /** All pools wait for the slowest, so no service may give its transactions so long that another one's pause expires. */

@@ -18,12 +18,25 @@ export function withoutForeignNames(answer: PoolAnswer, pair: string): PoolAnswe
   if (!report) return { pooler: unnamed, error: "PgBouncer or its agent did not respond as expected" };
   const databases = report.databases.map(({ state }) => ({ name: "a database", state }));
   const transactions = report.transactions?.map(() => ({ backend: "", text: "" }));
-  return { pooler: unnamed, report: { ...report, databases, ...(transactions && { transactions }) } };
+  return {
+    pooler: unnamed,
+    report: { ...report, databases, sharedServers: [], ...(transactions && { transactions }) },
+  };
 }
 
 export function canPause({ report }: PoolAnswer): boolean {
   return report?.databases.some(({ state }) => state === "pausable") ?? false;
 }
+
+/** A pause would wait until every client has disconnected, so these clients reconnect instead. */
+export function isSessionMode({ report }: PoolAnswer): boolean {
+  const states = report?.databases.map(({ state }) => state) ?? [];
+  return states.length > 0 && states.every((state) => state === "session-mode");
+}
+
+const namesIn = ({ report }: PoolAnswer, wanted: PoolReport["databases"][number]["state"]): string[] => [
+  ...new Set(report?.databases.filter(({ state }) => state === wanted).map(({ name }) => name)),
+];
 
 interface PoolDefect {
   code: "no-answer" | "no-database" | "session-mode" | "held" | "wait-limit" | "minimum" | "other-processes";
@@ -32,8 +45,13 @@ interface PoolDefect {
   fix: string;
 }
 
-/** Why a pause would not protect all clients of this process. */
-export function poolDefects({ pooler: { addresses, settings }, report, error }: PoolAnswer): PoolDefect[] {
+/** Why a pause would not protect all clients of this process. Session mode is a valid choice, unless its `peers` have chosen otherwise. */
+export function poolDefects(answer: PoolAnswer, peers: readonly PoolAnswer[] = []): PoolDefect[] {
+  const {
+    pooler: { cluster, addresses, settings },
+    report,
+    error,
+  } = answer;
   if (!report)
     return [
       {
@@ -43,8 +61,12 @@ export function poolDefects({ pooler: { addresses, settings }, report, error }: 
       },
     ];
   const { databases, waitLimitMs } = report;
-  const named = (wanted: string): string =>
-    formatList([...new Set(databases.filter(({ state }) => state === wanted).map(({ name }) => name))]);
+  const held = formatList(namesIn(answer, "held"));
+  const pausedElsewhere = peers
+    .filter(({ pooler }) => pooler.cluster === cluster)
+    .flatMap((peer) => namesIn(peer, "pausable"))
+    .filter((name) => !namesIn(answer, "pausable").includes(name));
+  const odd = formatList(namesIn(answer, "session-mode").filter((name) => pausedElsewhere.includes(name)));
   const checks: [isFound: unknown, code: PoolDefect["code"], cause: string, fix: string][] = [
     [
       databases.length === 0 && !report.hasWildcard,
@@ -53,15 +75,15 @@ export function poolDefects({ pooler: { addresses, settings }, report, error }: 
       "Use the group's address as the database's host in pgbouncer.ini.",
     ],
     [
-      named("session-mode"),
+      odd,
       "session-mode",
-      `PgBouncer pools ${named("session-mode")} in session mode`,
-      "Set pool_mode = transaction, also for its users.",
+      `PgBouncer pools ${odd} in session mode, unlike on other machines`,
+      "Use the same pool_mode on all machines. Choose transaction only if the application needs no session state, such as advisory locks, SET or LISTEN.",
     ],
     [
-      named("held"),
+      held,
       "held",
-      `PgBouncer has already paused ${named("held")}`,
+      `PgBouncer has already paused ${held}`,
       "Unless that is intended, run RESUME in its admin console.",
     ],
     [
@@ -84,7 +106,9 @@ export function poolDefects({ pooler: { addresses, settings }, report, error }: 
       "Set min_pool_size = 0, also for its databases.",
     ],
   ];
-  return checks.flatMap(([isFound, code, cause, fix]) => (isFound ? { code, cause, fix } : []));
+  return checks
+    .filter(([isFound, code]) => isFound && (code === "session-mode" || !isSessionMode(answer)))
+    .map(([, code, cause, fix]) => ({ code, cause, fix }));
 }
 
 const nodesOf = (answers: readonly Pick<PoolAnswer, "pooler">[]): string =>
@@ -93,7 +117,7 @@ const nodesOf = (answers: readonly Pick<PoolAnswer, "pooler">[]): string =>
 /** One sentence per cause. */
 export function unpausedNotes(answers: readonly PoolAnswer[]): string[] {
   const defects = answers.flatMap((answer) =>
-    poolDefects(answer)
+    poolDefects(answer, answers)
       .filter(({ code }) => code !== "wait-limit")
       .map(({ code, cause }) => ({ ...answer, code, cause })),
   );

@@ -70,7 +70,11 @@ function CommandForm({ cluster, action, onClose }: CommandDialogProps & { action
     ...[...new Set([...(warnings.data ?? []), ...users])].map(disruptive),
     ...action.lines.map((line) => (hasPools && line.pooledText ? disruptive(line.pooledText) : line)),
     ...(hasPools
-      ? [harmless(`Clients of ${formatList(pooled)} stay connected to PgBouncer, and only wait.`)]
+      ? [
+          harmless(
+            `Clients of ${formatList(pooled)} stay connected to PgBouncer and only wait, unless it is in session mode.`,
+          ),
+        ]
       : []),
   ];
   if (command.data) return <RunningOperation cluster={cluster} started={command.data} onClose={onClose} />;

@@ -5,7 +5,6 @@ import {
   machineQueryOf,
   machineRisks,
   planRisks,
-  poolRisks,
   type Risk,
   uncheckedPart,
   validationRisks,
@@ -14,6 +13,7 @@ import { nodeInspection } from "@bulkhead/core/fields";
 import { formatList } from "@bulkhead/core/fleet";
 import { parseMachineReport } from "@bulkhead/protocol";
 import { checkWiring } from "../drills/fence-commands.ts";
+import { inspectPools } from "./pool-risks.ts";
 import type { Sources } from "./sources.ts";
 
 const timeoutMs = 45_000;
@@ -25,15 +25,10 @@ export async function inspectMembers(sources: Sources, members: readonly Member[
   ).flat();
 }
 
-async function inspectDatabases(
-  { pools, backups, nodes: { hub } }: Sources,
-  [first]: readonly Member[],
-): Promise<Risk[]> {
+async function inspectDatabases(sources: Sources, [first]: readonly Member[]): Promise<Risk[]> {
   if (first === undefined) return [];
   const { place } = first;
-  // An offline machine has an entry of its own.
-  const answers = (await pools.inspect(place.name)).filter(({ pooler }) => hub.isOnline(pooler.node));
-  return [...answers.flatMap((answer) => poolRisks(place, answer)), ...(await backups.inspect(place.name))];
+  return [...(await inspectPools(sources, place)), ...(await sources.backups.inspect(place.name))];
 }
 
 /** Changes whenever an earlier inspection no longer describes the machines. */

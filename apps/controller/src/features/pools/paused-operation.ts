@@ -5,6 +5,7 @@ import {
   canPause,
   type GroupStop,
   type HandoverStops,
+  isSessionMode,
   longTransactions,
   type PoolAnswer,
   type Pooler,
@@ -92,25 +93,29 @@ export class PausedOperation {
       this.#hold([]);
       const [opened, isHeld] = await Promise.all([sessions.send("open"), this.#holdDemotion(held, "set")]);
       this.notes.add(opened, unpausedNotes);
+      const unpaused = opened.filter(isSessionMode);
       let pause = await this.#pause(sessions, opened.filter(canPause));
       this.#decision.resolve(pause.objection ?? null);
       if (pause.objection) return await this.#say("stop", { text: pause.objection.text });
       // Without long transactions, that was only a trial: clients are served again while Pacemaker prepares.
-      const isLate = isHeld && !pause.hasMetLong;
+      const isLate = isHeld && !pause.hasMetLong && pause.pools.length > 0;
       if (isLate) await sessions.send("release", pause.pools);
       next = this.#go();
       // If the operation's agent dies, Pacemaker still finishes the move.
       const isOver = next.then((answer) => answer !== undefined);
-      const keepOpen = (): void => void sessions.send("watch", pause.pools);
+      const keepOpen = (): void => void sessions.send("watch", [...pause.pools, ...unpaused]);
       if (isLate && !(await this.#awaitDemotion(held, isOver, keepOpen))) {
         this.notes.results.push("PgBouncer was not paused, because no demotion waited for it.");
         return await next;
       }
-      const writable = this.#awaitWrites(pooled, pause.pools);
+      const writable = this.#awaitWrites(pooled, [...pause.pools, ...unpaused]);
       if (isLate) pause = await this.#pause(sessions, pause.pools, held);
       void this.#holdDemotion(held, "release");
       await anyTrue([writable, isOver]);
+      // After a login that failed during the move, PgBouncer would reject clients for `server_login_retry`.
+      const reconnected = sessions.send("reconnect", unpaused);
       this.notes.add(await sessions.send("resume", pause.pools), resumedNotes);
+      await reconnected;
     } finally {
       void this.#holdDemotion(held, "release");
       void sessions.send("close");

@@ -44,6 +44,7 @@ export const databaseRequest = z.discriminatedUnion("ask", [
   z.object({ ask: z.literal("create"), ...target, name: word, isForReplication: z.boolean() }),
   z.object({ ask: z.literal("mark"), ...target }),
   z.object({ ask: z.literal("planRestore"), ...target, at: time.nullable() }),
+  z.object({ ask: z.literal("sessionState"), ...target }),
   z.object({ ask: z.literal("source"), ...target }),
   z.object({ ask: z.literal("cutOver"), ...target }),
   /** Only the nodes know their data directory, which the backup machine needs for its timers. */
@@ -96,6 +97,16 @@ export type DatabaseFinding = z.infer<typeof finding>;
 const taskState = z.object({ state: z.enum(["running", "done", "failed"]), message: sentence });
 export type TaskState = z.infer<typeof taskState>;
 
+/** The idle connections that keep state between transactions. */
+const sessionState = z.object({
+  connections: rows(
+    z.object({
+      pid: count,
+      state: z.enum(["advisory-lock", "setting", "listen", "temporary-table", "prepared-statement"]),
+    }),
+  ),
+});
+
 const nothing = z.object({});
 
 export const databaseAnswers = {
@@ -106,6 +117,7 @@ export const databaseAnswers = {
   create: z.object({ loginError: sentence.nullable() }),
   mark,
   planRestore: z.object({ backup: name, backupAt: time, bytes: count, dataDir: longValue }),
+  sessionState,
   source,
   cutOver: nothing,
   schedule: nothing,
