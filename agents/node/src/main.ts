@@ -60,6 +60,7 @@ const system = createSystemReader({
   agentVersion,
   release,
   rolePath: paths.role,
+  installedPath: paths.installedVersion,
   failedUpdate: () => lastFailure(paths.failedUpdate, release),
   facts,
   ...(paths.root === "/" && {

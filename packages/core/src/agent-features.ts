@@ -10,6 +10,8 @@ export const renumbering = "how to change the heartbeat addresses of a running p
 export const namedSecrets = "named secrets";
 /** The `patch.*` commands. */
 export const patchRuns = "patch runs";
+/** The command `patch.release`. */
+export const releases = "releases";
 /** The commands `mscs.fence`, `mscs.wiring`, `mscs.rejoin` and `patch.crash`. */
 export const drills = "drills";
 /** The command `node.logs`. */
@@ -39,6 +41,7 @@ export const supportedFeatures: readonly string[] = [
     renumbering,
     namedSecrets,
     patchRuns,
+    releases,
     drills,
     nodeLogs,
     unitRestarts,

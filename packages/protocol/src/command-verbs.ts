@@ -20,7 +20,14 @@ const pairVerbs = [
   "mscs.backup",
 ] as const;
 
-const patchVerbs = ["patch.check", "patch.start", "patch.status", "patch.reboot", "patch.crash"] as const;
+const patchVerbs = [
+  "patch.check",
+  "patch.start",
+  "patch.status",
+  "patch.reboot",
+  "patch.crash",
+  "patch.release",
+] as const;
 
 /**
  * All arguments are strings.
@@ -36,6 +43,8 @@ const patchVerbs = ["patch.check", "patch.start", "patch.status", "patch.reboot"
  * - `patch.*`: only for agents that understand `patchRuns`. `patch.check` and `patch.start` take `update` and
  *   optionally `script`. `patch.start` and `patch.status` take the update's `id`, and `patch.status` returns a
  *   `PatchReport`. `patch.reboot` takes the `bootId` of the boot to end.
+ * - `patch.release`: only for agents that support `releases`. It is `patch.start` for a `ReleaseCall`, given as JSON in `call`. Its
+ *   `patch.check` has the `update` "release".
  * - `mscs.fence`, `mscs.wiring`, `mscs.rejoin` and `patch.crash`: only for agents that understand `drills`. `mscs.fence` returns the `FenceReport`
  *   for an `id`. Given a `target`, it starts fencing that node, which must be drained unless `isServing` is "true". `mscs.wiring`
  *   returns `FenceWiring`. `mscs.rejoin` starts a Pacemaker that fencing has shut out.

@@ -28,6 +28,7 @@ export * from "./parsed.ts";
 export * from "./patch-report.ts";
 export * from "./pools.ts";
 export * from "./released-reports.ts";
+export * from "./releases.ts";
 export * from "./short-reports.ts";
 export * from "./signed-commands.ts";
 export * from "./status-epoch.ts";

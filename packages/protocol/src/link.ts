@@ -28,6 +28,7 @@ import * as z from "zod";
 import { commandVerbs } from "./command-verbs.ts";
 import { keepalivedFacts } from "./keepalived.ts";
 import { argumentLengthMax } from "./limits.ts";
+import { installedVersion } from "./releases.ts";
 
 /** An Ed25519-signed payload. `payload` is the signed bytes in base64, so both ends verify identical bytes. */
 export const bundleEnvelope = z.object({ payload: base64Text, signature, keyId: idText });
@@ -83,6 +84,8 @@ const inventoryReport = z.object({
   isUninstalled: z.literal(true).exactOptional(),
   /** The last update, if it was rolled back. */
   failedUpdate: z.object({ release: name, problem: sentence }).exactOptional(),
+  /** The application's version. Omitted until a release has reached the host. */
+  installed: installedVersion.exactOptional(),
   /** Omitted unless a disk is nearly full. */
   lowDisks: z
     .array(

@@ -26,6 +26,8 @@ export interface NodePaths {
   failedUpdate: string;
   /** 0700: the records and output of recent updates in patch runs. */
   patches: string;
+  /** 0600: the application's version, as releases have installed it. */
+  installedVersion: string;
   /** 0600: the processes that still ran old code after the last update. */
   outdatedProcesses: string;
   /** 0600: the last switch from or to keepalived. */
@@ -50,6 +52,7 @@ export function nodePaths(root: string): NodePaths {
     units: join(root, "etc/systemd/system"),
     failedUpdate: join(root, "var/lib/bulkhead/failed-update.json"),
     patches: join(root, "var/lib/bulkhead/patches"),
+    installedVersion: join(root, "var/lib/bulkhead/installed-version.json"),
     outdatedProcesses: join(root, "run/bulkhead-outdated-processes.json"),
     keepalivedSwitch: join(root, "var/lib/bulkhead/keepalived-switch.json"),
     moduleState: (service) => join(root, "var/lib/bulkhead", service),

@@ -293,7 +293,7 @@ export class Agent {
         return { code: "ok", message: "", data: this.#options.readUsage?.(args.updates === "skip") ?? null };
       if (verb === "outside.check") return await this.#checkFromOutside(args.checks ?? "");
       if (verb === "node.update") return await this.#update(args.order ?? "");
-      if (verb.startsWith("patch.")) return (await this.#options.handlePatch?.(verb, args)) ?? cannotPatch;
+      if (verb.startsWith("patch.")) return await this.#patch(verb, args);
       if (verb === "keepalived.inspect") return await this.#keepalived.inspect(args);
       if (verb === "keepalived.switch") return await this.#keepalived.step(args);
       const whyNot = verb === "wlbs.start" ? await this.#keepalived.whyNotStart() : null;
@@ -308,6 +308,13 @@ export class Agent {
     } finally {
       if (!unreportedVerbs.includes(verb)) this.#reporter.statusChanged();
     }
+  }
+
+  async #patch(verb: CommandVerb, args: Record<string, string>): Promise<CommandResult> {
+    const result = (await this.#options.handlePatch?.(verb, args)) ?? cannotPatch;
+    // A release waits for the new version to appear in the inventory.
+    if ((result.data as { state?: string } | undefined)?.state === "done") this.#reporter.inventoryChanged();
+    return result;
   }
 
   #checkFromOutside(checks: string): Promise<CommandResult> {

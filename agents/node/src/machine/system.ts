@@ -6,6 +6,7 @@ import { supportedFeatures } from "@bulkhead/core/fields";
 import { canonicalAddress, type LowDisk } from "@bulkhead/core/fleet";
 import type { FailedUpdate, InventoryReport, SystemFacts } from "@bulkhead/protocol";
 import type { RunCommand } from "@bulkhead/runtime";
+import { readInstalled } from "../base/installed-version.ts";
 import { loadRole } from "../base/role.ts";
 import { textOf } from "../base/system-files.ts";
 import { type OutdatedServers } from "./outdated-servers.ts";
@@ -20,6 +21,7 @@ export interface SystemReader {
 export interface SystemReaderOptions {
   machineIdPath: string;
   rolePath?: string;
+  installedPath?: string;
   agentVersion: string;
   /** Null or omitted if the agent cannot update itself. */
   release?: string | null;
@@ -43,6 +45,7 @@ export function createSystemReader(options: SystemReaderOptions): SystemReader {
       agentVersion: options.agentVersion,
       kernel: release(),
       ...roleIn(options.rolePath),
+      ...installedIn(options.installedPath),
       ...(await systemAndDisks(options)),
       ...(detect?.isRoutine && watchedFaults(options)),
       addresses: localAddresses(),
@@ -57,6 +60,11 @@ export function createSystemReader(options: SystemReaderOptions): SystemReader {
 function roleIn(path: string | undefined): Pick<InventoryReport, "preparedAs"> {
   const role = path === undefined ? undefined : loadRole(path);
   return role ? { preparedAs: role } : {};
+}
+
+function installedIn(path: string | undefined): Pick<InventoryReport, "installed"> {
+  const installed = path === undefined ? null : readInstalled(path);
+  return installed ? { installed } : {};
 }
 
 async function systemAndDisks(

@@ -2,9 +2,10 @@
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { type PatchReport, patchOutputBytesMax } from "@bulkhead/protocol";
+import { type PatchReport, patchOutputBytesMax, type ReleaseCall } from "@bulkhead/protocol";
 import type { RunCommand } from "@bulkhead/runtime";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { readInstalled } from "../base/installed-version.ts";
 import { type NodePaths, nodePaths } from "../base/paths.ts";
 import { createPatchHandler, type PatchHandler } from "./patch-handler.ts";
 import { type RunOptions, runUpdate } from "./run-update.ts";
@@ -253,4 +254,52 @@ it("reboots only the boot that the controller names", async () => {
   expect(await handle("patch.reboot", { bootId: "earlier" })).toMatchObject({ code: "already" });
   expect(await handle("patch.reboot", { bootId: "first" })).toMatchObject({ code: "ok" });
   expect(commands).toEqual(["reboot"]);
+});
+
+describe("a release", () => {
+  const base = { phase: "install", cluster: "web", node: "web-1", version: "2", previous: "1", timeoutS: 60 };
+  const request = (call: Partial<ReleaseCall>, id: string): ReturnType<PatchHandler> =>
+    handle("patch.release", { id, call: JSON.stringify({ ...base, ...call }) });
+
+  async function release(body: string, call: Partial<ReleaseCall> = {}, id = "1"): Promise<Report> {
+    install("etc/bulkhead/release", `#!/bin/sh\n${body}\n`);
+    expect(await request(call, id)).toMatchObject({ code: "ok" });
+    await runUpdate(paths, id);
+    unit = null;
+    return (await handle("patch.status", { id })).data as Report;
+  }
+
+  it.each(["1.10", "$(id) %n 'a' \"b\" \\ ü"])(
+    "passes the version %s unchanged, and records it",
+    async (version) => {
+      const print =
+        'printf "%s|" "$@" "$BULKHEAD_VERSION" "$BULKHEAD_PREVIOUS_VERSION" "$BULKHEAD_CLUSTER" "$BULKHEAD_NODE"';
+      const output = `install|${version}|${version}|1|web|web-1|`;
+      expect(await release(print, { version })).toMatchObject({ state: "done", output });
+      expect(readInstalled(paths.installedVersion)).toEqual({ cluster: "web", version, unfinished: null });
+    },
+  );
+
+  it("migrates once, also after a restart of the agent, and records no version for it", async () => {
+    await release("true", { phase: "migrate" });
+    startAgent();
+    expect(await request({ phase: "migrate" }, "1")).toMatchObject({ code: "already" });
+    expect(readInstalled(paths.installedVersion)).toBeNull();
+  });
+
+  it("kills an installation at its timeout, and records it as unfinished", async () => {
+    await release("true");
+    const report = await release("sleep 600", { version: "3", timeoutS: 1 }, "2");
+    expect(report).toMatchObject({ state: "failed", failure: expect.stringContaining("killed after 1 s") });
+    expect(readInstalled(paths.installedVersion)).toEqual({ cluster: "web", version: "2", unfinished: "3" });
+  });
+
+  it("refuses a missing script, one that others can change, and an invalid version", async () => {
+    expect(await request({}, "1")).toMatchObject({ code: "refused" });
+    const file = install("etc/bulkhead/release", "#!/bin/sh\n");
+    expect(await request({ version: "--help" }, "1")).toMatchObject({ code: "refused" });
+    chmodSync(file, 0o775);
+    expect(await request({}, "1")).toMatchObject({ code: "refused" });
+    expect(commands).toEqual([]);
+  });
 });

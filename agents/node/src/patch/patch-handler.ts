@@ -1,11 +1,14 @@
 /** Handles the `patch.*` commands. Each is safe to repeat: an update is named by its ID, and a reboot by the boot that it ends. */
+import { join } from "node:path";
 import { errorText, shellWord } from "@bulkhead/core/fleet";
+import { releaseScript } from "@bulkhead/core/patching/release-request";
 import { updateUnit } from "@bulkhead/core/patching/request";
-import type { CommandResult, PatchReport, SystemFacts } from "@bulkhead/protocol";
+import { type CommandResult, type PatchReport, releaseCall, type SystemFacts } from "@bulkhead/protocol";
 import { createSerialQueue, type RunCommand } from "@bulkhead/runtime";
 import type { NodePaths } from "../base/paths.ts";
-import { updateCommands } from "./update-commands.ts";
-import { removeOldUpdates, UpdateFiles, updateIdPattern } from "./update-records.ts";
+import { orNull } from "../base/system-files.ts";
+import { rootScript, updateCommands } from "./update-commands.ts";
+import { removeOldUpdates, UpdateFiles, type UpdateRecord, updateIdPattern } from "./update-records.ts";
 
 export interface PatchOptions {
   paths: Pick<NodePaths, "root" | "patches">;
@@ -31,6 +34,7 @@ export function createPatchHandler(options: PatchOptions): PatchHandler {
   const handlers: Record<string, (options: PatchOptions, args: Args) => Promise<CommandResult>> = {
     "patch.check": check,
     "patch.start": start,
+    "patch.release": startRelease,
     "patch.status": status,
     "patch.reboot": reboot,
     "patch.crash": crash,
@@ -41,26 +45,44 @@ export function createPatchHandler(options: PatchOptions): PatchHandler {
     queue.run(async () => handlers[verb]?.(options, args) ?? refused(`Unknown command ${verb}.`));
 }
 
-async function check({ paths, run }: PatchOptions, { update, script }: Args): Promise<CommandResult> {
-  if ((await runningUnit(run)) !== null) return stillRunning;
+async function check(
+  { paths, run }: PatchOptions,
+  { update, script, isQueued }: Args,
+): Promise<CommandResult> {
+  if (isQueued !== "true" && (await runningUnit(run)) !== null) return stillRunning;
+  if (update === "release") {
+    const found = rootScript(join(paths.root, releaseScript));
+    return found.ok ? ok : refused(found.problem);
+  }
   const commands = update === "none" ? null : updateCommands(paths.root, script ?? null);
   return commands && !commands.ok ? refused(commands.problem) : ok;
 }
 
-async function start(options: PatchOptions, args: Args): Promise<CommandResult> {
+function start(options: PatchOptions, args: Args): Promise<CommandResult> {
+  // The wait ends before the run gives up, or the update could start on a machine that is back in service.
+  const lockWait = /^\d{1,9}$/.test(args.timeoutS ?? "") ? { lockWaitS: Number(args.timeoutS) * 0.9 } : {};
+  const isCheckOnly = args.update === "none";
+  return startUnit(options, args, { script: args.script ?? null, isCheckOnly, ...lockWait, result: null });
+}
+
+async function startRelease(options: PatchOptions, { id = "", call = "" }: Args): Promise<CommandResult> {
+  const release = releaseCall.safeParse(orNull((): unknown => JSON.parse(call))).data;
+  if (!release) return refused("The release's arguments are invalid.");
+  return await startUnit(options, { id, update: "release" }, { script: null, release, result: null });
+}
+
+async function startUnit(options: PatchOptions, args: Args, record: UpdateRecord): Promise<CommandResult> {
   const { paths, program, run } = options;
-  const { id = "", script = null } = args;
+  const { id = "" } = args;
   if (!updateIdPattern.test(id)) return refused("The update's ID is invalid.");
   const files = new UpdateFiles(paths.patches, id);
   if (files.record.read().kind !== "absent") return { code: "already", message: "" };
   const checked = await check(options, args);
   if (checked.code !== "ok") return checked;
-  // The wait ends before the run gives up, or the update could start on a machine that is back in service.
-  const lockWait = /^\d{1,9}$/.test(args.timeoutS ?? "") ? { lockWaitS: Number(args.timeoutS) * 0.9 } : {};
   try {
     removeOldUpdates(paths.patches);
     // Recorded first: after a crash at this point the update counts as interrupted, but it never runs twice.
-    files.record.write({ script, isCheckOnly: args.update === "none", ...lockWait, result: null });
+    files.record.write(record);
   } catch (error) {
     return refused(
       `The update cannot be recorded (${errorText(error)}). Check the disk of ${paths.patches}.`,
@@ -86,7 +108,7 @@ async function start(options: PatchOptions, args: Args): Promise<CommandResult> 
   // Without an exit code, the unit may have started anyway.
   if (exitCode === 0 || exitCode === null) return ok;
   const failure = `systemd could not start it: ${stderr.trim().slice(0, 500)}`;
-  files.record.write({ script, result: { failure } });
+  files.record.write({ ...record, result: { failure } });
   return ok;
 }
 
@@ -99,7 +121,9 @@ async function status({ paths, facts, run }: PatchOptions, { id = "" }: Args): P
   const result = entry.kind === "good" ? entry.value.result : null;
   const unfinished = entry.kind === "absent" ? "absent" : "interrupted";
   const state = isRunning ? "running" : result ? (result.failure === null ? "done" : "failed") : unfinished;
-  const { bootId, reboot } = await facts({ isFresh: !isRunning });
+  const { bootId, reboot } = await facts({
+    isFresh: !isRunning && !(entry.kind === "good" && entry.value.release),
+  });
   const isUnsure = state === "done" && !result?.isChecked && reboot.state === "none";
   const data: PatchReport = {
     bootId,

@@ -5,11 +5,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { errorText } from "@bulkhead/core/fleet";
 import type { NodePaths } from "../base/paths.ts";
 import { recordOutdatedProcesses } from "../machine/outdated-processes.ts";
+import { runRelease } from "./run-release.ts";
 import { type Exit, type UpdateCommand, updateCommands, updateEnvironment } from "./update-commands.ts";
-import { UpdateFiles, type UpdateResult, updateIdPattern } from "./update-records.ts";
+import { lastOutputMs, UpdateFiles, type UpdateResult, updateIdPattern } from "./update-records.ts";
 
-/** A daemon that the update has started can keep the output open forever. */
-const lastOutputMs = 2_000;
 const lockRetryMs = 3_000;
 const outputCharsMax = 4 * 1024 * 1024;
 const promptPattern = /\[y(es)?\/no?\]|\(y(es)?\/no?\)|\? *$/im;
@@ -29,7 +28,7 @@ interface Update extends RunOptions {
 
 /** Throws unless the agent has recorded this update, and nothing has run it yet. */
 export async function runUpdate(
-  { root, patches }: Pick<NodePaths, "root" | "patches">,
+  { root, patches, installedVersion }: Pick<NodePaths, "root" | "patches" | "installedVersion">,
   id: string,
   options: RunOptions = {},
 ): Promise<void> {
@@ -37,7 +36,11 @@ export async function runUpdate(
   const entry = updateIdPattern.test(id) ? files.record.read() : null;
   if (entry?.kind !== "good") throw new Error(`No update ${id} was requested.`);
   files.createLog();
-  const { script, isCheckOnly, lockWaitS = 300 } = entry.value;
+  const { script, isCheckOnly, release, lockWaitS = 300 } = entry.value;
+  if (release) {
+    const failure = await runRelease({ root, installedVersion }, release, files);
+    return files.record.write({ ...entry.value, result: { failure } });
+  }
   const update = { ...options, root, files, lockDeadline: performance.now() + lockWaitS * 1000 };
   const result = isCheckOnly ? { failure: null } : await install(script, update);
   files.record.write({ ...entry.value, result: { ...result, isChecked: checkProcesses(update) } });

@@ -145,7 +145,10 @@ export function updateCommands(root: string, script: string | null): Parsed<Upda
 
 function scriptCommand(root: string, script: string): Parsed<UpdateCommand[]> {
   if (!scriptNamePattern.test(script)) return unreadable(scriptNameHint);
-  const program = join(root, scriptDirectory, script);
+  return rootScript(join(root, scriptDirectory, script));
+}
+
+export function rootScript(program: string): Parsed<UpdateCommand[]> {
   const stats = statSync(program, { throwIfNoEntry: false });
   if (!stats?.isFile()) return unreadable(`${program} does not exist. Install the script there.`);
   if ((stats.mode & 0o100) === 0) return unreadable(`${program} is not executable. Run chmod 755 on it.`);

@@ -10,12 +10,14 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { patchOutputBytesMax } from "@bulkhead/protocol";
+import { patchOutputBytesMax, releaseCall } from "@bulkhead/protocol";
 import type { StateFile } from "@bulkhead/runtime";
 import * as z from "zod";
 import { schemaFile } from "../base/schema-file.ts";
 import { filesIn } from "../base/system-files.ts";
 
+/** A daemon that the update has started can keep the output open forever. */
+export const lastOutputMs = 2_000;
 const recordsKept = 10;
 /** A log that grows beyond this is cut to its last half. */
 const logBytesMax = 2 * 1024 * 1024;
@@ -34,11 +36,13 @@ const updateRecord = z.object({
   script: z.string().nullable(),
   /** Install nothing, and only look for outdated processes. */
   isCheckOnly: z.boolean().exactOptional(),
+  /** Run the release script instead. */
+  release: releaseCall.exactOptional(),
   lockWaitS: z.number().exactOptional(),
   /** Null until the update has ended. */
   result: updateResult.nullable(),
 });
-type UpdateRecord = z.infer<typeof updateRecord>;
+export type UpdateRecord = z.infer<typeof updateRecord>;
 
 /** IDs become file names. */
 export const updateIdPattern = /^[0-9a-f-]{1,64}$/;

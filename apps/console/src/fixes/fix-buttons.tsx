@@ -16,6 +16,7 @@ import {
   patchPath,
   servicePath,
   settingsPath,
+  wlbsPath,
   wlbsViewPath,
 } from "../paths.ts";
 import { fixBlockedBy } from "./fix-commands.ts";
@@ -68,5 +69,6 @@ const paths: Record<keyof typeof fixPages, (name: string) => string> = {
   contacts: () => settingsPath("contacts"),
   logs: logsPath,
   maintenance: nodePath,
+  release: wlbsPath,
   adoption: adoptPath,
 };

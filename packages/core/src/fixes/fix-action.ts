@@ -52,6 +52,7 @@ export const fixPages = {
   contacts: ["alerts", "Add a contact point", "sendAlerts"],
   logs: ["nodes logs %", "View the logs of %", "operate"],
   maintenance: ["maintain %", "Maintain %", "operate"],
+  release: ["release %", "Release to %", "release"],
   adoption: ["mscs adopt %", "Adopt the pair of %", deployFleetWide],
 } as const;
 

@@ -55,6 +55,7 @@ const phrases = new Map<string, Phrase>(
     "patch.pause": ["pause job", "paused job"],
     "patch.resume": ["resume job", "resumed job"],
     "patch.finish": ["finish job", "finished job"],
+    "release.start": ["start release", "started release"],
     "risk.accept": ["accept risk", "accepted risk"],
     "risk.migrate": ["migrate accepted risk", "migrated accepted risk"],
     "risk.unaccept": ["withdraw the acceptance of risk", "withdrew the acceptance of risk"],
@@ -126,6 +127,7 @@ const reports = new Map<string, (event: AuditEvent, name: string) => string | nu
         ? `${name} is serving clients`
         : `${name} is ${state}${aside(event, "cause")}`;
     },
+    "release.undo": (event) => `Undoing "${textOf(event, "title")}"`,
     "patch.machine": (event, name) => `Work on ${name} ended: ${textOf(event, "message").replace(/\.$/, "")}`,
     "drill.step": (event, name) =>
       `The drill on ${name} ended: ${textOf(event, "message").replace(/\.$/, "")}`,

@@ -1,4 +1,5 @@
 /** The last phases of a machine in a patch run: wait until it is healthy, return it, and check that nothing is worse than before. */
+import type { Depth } from "../evidence/index.ts";
 import { type Message, paragraph, render, verbatim } from "../fleet/index.ts";
 import { wasStoredAsText } from "../released/patch-defects.ts";
 import { failsFromOutside } from "../services/index.ts";
@@ -25,7 +26,10 @@ export function recover(turn: Turn, progress: Progress): Decision {
   return turn.leave(progress, paragraph(say("unhealthy", machine.name, limitMs), why));
 }
 
-function newDefect({ name, isReporting, standing, defects }: Machine, progress: Progress): Message | null {
+export function newDefect(
+  { name, isReporting, standing, defects }: Machine,
+  progress: Progress,
+): Message | null {
   if (!isReporting) return say("silent", name);
   if (standing === "unknown") return say("not-rejoined", name);
   const isNew = ([key, defect]: [string, Message]) =>
@@ -52,7 +56,11 @@ function returnAction(machine: Machine, { before }: Progress): Action | null {
   return machine.role === "wlbs" ? "wlbs.start" : "mscs.resume";
 }
 
-export function verify(turn: Turn, progress: Progress): Decision {
+export function verify(
+  turn: Turn,
+  progress: Progress,
+  proof: { steadyMs: number; depth: Depth } = { steadyMs, depth: "state" },
+): Decision {
   const { machine, settings } = turn.input;
   const halt = verbatim(progress.halt);
   const end = (state: "done" | "failed" | "canceled", why: Message | null = null): Decision =>
@@ -62,7 +70,7 @@ export function verify(turn: Turn, progress: Progress): Decision {
   const fault = turn.newFaults(progress.known)[0]?.text ?? null;
   if (fault !== null && turn.hasHeld("fault", true, graceMs)) return end("failed", fault);
   const missing = isBack ? (fault ?? shortfall(turn, progress)) : say("not-back", machine.name);
-  if (turn.isConfirmed("done", turn.hasHeld("steady", missing === null, steadyMs), "state"))
+  if (turn.isConfirmed("done", turn.hasHeld("steady", missing === null, proof.steadyMs), proof.depth))
     return progress.isCanceled
       ? end("canceled", say(progress.notes.length > 0 ? "canceled" : "canceled-early"))
       : end("done");

@@ -26,6 +26,10 @@ export interface Progress {
   isRebooted: boolean;
   /** Updates are missing, or the new code is not known to run. The notes say why. */
   isIncomplete?: boolean;
+  /** In a release: the script may have run on the host. */
+  isChanged?: boolean;
+  /** In a release: IDs of the services that failed on the host before its drain. */
+  failing?: string[];
   /** What has happened so far, as sentences. */
   notes: string[];
   /** Why the run halts after this machine. */
@@ -113,7 +117,7 @@ export type Decision =
   /** `pending` gives up the cluster's lock, to continue later or never. `isLeftOut`: the run leaves the machine out of service. */
   | {
       kind: "end";
-      state: "done" | "failed" | "refused" | "canceled" | "pending";
+      state: "done" | "skipped" | "failed" | "refused" | "canceled" | "pending";
       message: Message;
       isLeftOut: boolean;
     };

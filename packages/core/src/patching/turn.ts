@@ -29,6 +29,8 @@ export interface TurnInput {
   isCanceled: boolean;
   /** The admin has finished the maintenance. */
   isFinished: boolean;
+  /** A release's undo follows if the machine is changed and then fails. */
+  isUndoable?: boolean;
 }
 
 /** After the controller starts, agents need this long to reconnect. A fence device is checked as often. */
@@ -48,6 +50,7 @@ const stoppingActions: readonly Action[] = [
 
 /** `notes` are added to the stored ones, and an earlier halt is kept. */
 type Change<P> = Partial<Omit<P, "halt" | "notes">> & { halt?: Message | null; notes?: Message[] };
+type Wait = Extract<Decision, { kind: "wait" }>;
 type End = Extract<Decision, { kind: "end" }>;
 
 export class Turn {
@@ -184,18 +187,19 @@ export class Turn {
 
   /** Stops without returning the machine to service. */
   leave(progress: Progress, why: Message, state: "failed" | "canceled" = "failed"): Decision {
-    const { machine } = this.input;
+    const { machine, isUndoable } = this.input;
+    const isFinal = !(isUndoable && progress.isChanged);
     const isLeftOut = canDrain(machine) && progress.before === "serving" && machine.standing !== "serving";
     return {
-      ...ended(state, ...notesOf(progress), why, isLeftOut ? say("left-out", machine) : null),
+      ...ended(state, ...notesOf(progress), why, isLeftOut && isFinal ? say("left-out", machine) : null),
       isLeftOut,
     };
   }
 }
 
 export const notesOf = ({ notes }: Progress): Message[] => notes.map((note) => verbatim(note));
-export const waiting = (text: Message): Decision => ({ kind: "wait", text, isBlocked: false });
-export const blocked = (text: Message): Decision => ({ kind: "wait", text, isBlocked: true });
+export const waiting = (text: Message): Wait => ({ kind: "wait", text, isBlocked: false });
+export const blocked = (text: Message): Wait => ({ kind: "wait", text, isBlocked: true });
 
 export function ended(state: End["state"], ...sentences: (Message | null)[]): End {
   return { kind: "end", state, message: paragraph(...sentences), isLeftOut: false };

@@ -83,10 +83,11 @@ export function jobStore(client: Client, mayChange: () => Promise<void> = async 
     /** Oldest first. */
     unfinished: (): Promise<JobRow[]> => find({ state: "running" }),
     /** The newest job of this kind for each subject, oldest first. */
-    async latest(kind: JobRow["kind"]): Promise<JobRow[]> {
+    async latest(kind: JobRow["kind"], state?: JobRow["state"]): Promise<JobRow[]> {
       return await byIds(
         await client.$queryRaw`
-          select distinct on ("subject") "id" from "Job" where "kind" = ${kind} order by "subject", "startedAt" desc`,
+          select distinct on ("subject") "id" from "Job"
+          where "kind" = ${kind} and "state" = coalesce(${state ?? null}::text, "state") order by "subject", "startedAt" desc`,
       );
     },
     /** Newest first, without child jobs. */

@@ -8,3 +8,13 @@ export function lastInventory({ name, inventory }: NodeRow, live: LiveFleet): In
   // The column was written from a validated report.
   return live.get(name)?.inventory ?? (inventory as InventoryReport | null);
 }
+
+/** What releases have installed on the node. A record from an earlier cluster does not count. */
+export function installedOn(
+  row: NodeRow | null | undefined,
+  live: LiveFleet,
+  cluster: string | undefined,
+): InventoryReport["installed"] {
+  const installed = row ? lastInventory(row, live)?.installed : undefined;
+  return installed?.cluster === cluster ? installed : undefined;
+}

@@ -23,9 +23,10 @@ export interface JobKind {
   readonly name: JobRow["kind"];
   /**
    * When steps request the lock on their clusters and nodes. `up-front`: all at once when the job is created, which keeps such jobs
-   * in order. `per-step`: when the step is run. `never`: the job changes nodes only through child jobs.
+   * in order. `whole-job`: the same, and they keep it until the job has finished. `per-step`: when the step is run.
+   * `never`: the job changes nodes only through child jobs.
    */
-  readonly locking: "up-front" | "per-step" | "never";
+  readonly locking: "up-front" | "whole-job" | "per-step" | "never";
   /** Shown before a user cancels a job. */
   readonly cancelEffect: string;
   /** For a kind that shares its name with another feature's. The kind without this method runs the remaining jobs. */
@@ -37,11 +38,11 @@ export interface JobKind {
   /** The current activity of an unfinished step. */
   status(job: Job, step: JobStepRow): StepStatus | null;
   /** What the job's view shows besides its steps, also after it has finished. */
-  details?(row: JobRow): Pick<JobView, "patch">;
+  details?(row: JobRow): Pick<JobView, "patch" | "release">;
   /** What the admin should check about an unfinished step, after canceling its held job. */
   leftBehind?(step: JobStepRow): Message | null;
   /** The buttons of a step that has failed or was canceled. */
-  actions?(step: JobStepRow): FixAction[];
+  actions?(step: JobStepRow, row: JobRow): FixAction[];
   /** Why the job cannot be canceled safely now. */
   cancelRefusal?(job: Job): CancelRefusal | null;
   /** The audit event for the step's new state. Both are written in one transaction. */
@@ -58,12 +59,12 @@ export interface Job {
    * Runs the unfinished ones among these steps concurrently. Each waits for its lock, is stored as running, does `work`, stores the result
    * and releases the lock.
    */
-  runSteps(steps: readonly JobStepRow[], work: StepWork): Promise<void>;
+  runSteps(steps: readonly JobStepRow[], work: StepWork, options?: CancelOptions): Promise<void>;
   /** Checks the condition whenever the fleet changes. Resolves to false on timeout. */
   until(isMet: () => boolean | Promise<boolean>, options?: WaitOptions): Promise<boolean>;
   updateStep(step: JobStepRow, change: Partial<StepResult>): Promise<void>;
   /** Resolves to false, without adding anything, if the job has finished or is being canceled. */
-  addSteps(steps: readonly NewStep[], event: AuditEvent): Promise<boolean>;
+  addSteps(steps: readonly NewStep[], event: AuditEvent, options?: CancelOptions): Promise<boolean>;
   /** The job that this step is queued behind, if any. */
   blocker(step: JobStepRow): LockHolder | null;
 }
@@ -90,13 +91,16 @@ export interface StepStatus {
   isBlocked?: boolean;
 }
 
-export interface WaitOptions {
+export interface CancelOptions {
+  /** For work on a node that cannot be called back, and for undoing a canceled job. */
+  ignoresCancel?: boolean;
+}
+
+export interface WaitOptions extends CancelOptions {
   /** Default: no timeout. */
   withinMs?: number;
   /** Minimum time between two checks. */
   everyMs?: number;
-  /** For work on a node that cannot be called back. */
-  ignoresCancel?: boolean;
 }
 
 export interface Conclusion {

@@ -7,6 +7,7 @@ import type { ChangeFeed } from "../../base/change-feed.ts";
 import { Mutex } from "../../base/mutex.ts";
 import type { ClusterLocks, LockRequest } from "./cluster-locks.ts";
 import {
+  type CancelOptions,
   type FinalState,
   ignoreCancel,
   isUnfinished,
@@ -65,8 +66,12 @@ export class RunningJob implements Job {
 
   /** Requests the locks that steps in this state hold or wait for. */
   requestLocks(state: "running" | "pending"): void {
-    if (state === "pending" && this.kind.locking !== "up-front") return;
-    for (const step of this.row.steps) if (step.state === state) this.#requestLock(step);
+    const { steps } = this.row;
+    if (this.kind.locking === "whole-job") {
+      const hasBegun = steps.some((step) => step.state !== "pending");
+      if (hasBegun || state === "pending") for (const step of steps) this.#requestLock(step);
+    } else if (state === "running" || this.kind.locking === "up-front")
+      for (const step of steps) if (step.state === state) this.#requestLock(step);
   }
 
   /** Resolves when the job has finished or the controller stops. Never rejects. */
@@ -93,10 +98,10 @@ export class RunningJob implements Job {
     }
   }
 
-  async runSteps(steps: readonly JobStepRow[], work: StepWork): Promise<void> {
+  async runSteps(steps: readonly JobStepRow[], work: StepWork, options: CancelOptions = {}): Promise<void> {
     // An error in one step must not abandon the others while they are changing nodes.
     const results = await Promise.allSettled(
-      steps.filter(isUnfinished).map((step) => this.#runStep(step, work)),
+      steps.filter(isUnfinished).map((step) => this.#runStep(step, work, options)),
     );
     const errors = results.flatMap((result) =>
       result.status === "rejected" ? [result.reason as Error] : [],
@@ -140,9 +145,13 @@ export class RunningJob implements Job {
     this.#services.onChange();
   }
 
-  addSteps(steps: readonly NewStep[], event: AuditEvent): Promise<boolean> {
+  addSteps(
+    steps: readonly NewStep[],
+    event: AuditEvent,
+    { ignoresCancel }: CancelOptions = {},
+  ): Promise<boolean> {
     return this.#mutex.run(async () => {
-      if (this.row.state !== "running" || this.row.canceledBy !== null) return false;
+      if (this.row.state !== "running" || (this.row.canceledBy !== null && !ignoresCancel)) return false;
       const rows = newSteps(this.row, steps);
       await this.#services.write({ steps: rows, event });
       this.row.steps.push(...rows);
@@ -184,10 +193,10 @@ export class RunningJob implements Job {
     }
   }
 
-  async #runStep(step: JobStepRow, work: StepWork): Promise<void> {
+  async #runStep(step: JobStepRow, work: StepWork, options: CancelOptions): Promise<void> {
     const isResumed = step.state === "running";
     try {
-      if (!isResumed) await this.#startStep(step);
+      if (!isResumed) await this.#startStep(step, options);
       await this.updateStep(step, await work(step, isResumed));
     } catch (error) {
       const isCanceled = error instanceof JobCanceled;
@@ -198,10 +207,10 @@ export class RunningJob implements Job {
     }
   }
 
-  async #startStep(step: JobStepRow): Promise<void> {
+  async #startStep(step: JobStepRow, options: CancelOptions): Promise<void> {
     this.#requestLock(step);
-    await this.until(() => this.blocker(step) === null);
-    await this.#mutex.run(async () => this.#cancel.signal.throwIfAborted());
+    await this.until(() => this.blocker(step) === null, options);
+    if (!options.ignoresCancel) await this.#mutex.run(async () => this.#cancel.signal.throwIfAborted());
     await this.#storeStep(step, { state: "running", message: null, startedAt: this.#services.clock.nowMs() });
   }
 
@@ -226,6 +235,7 @@ export class RunningJob implements Job {
   }
 
   #releaseLock(step: JobStepRow): void {
+    if (this.kind.locking === "whole-job" && this.row.state === "running") return;
     this.#locks.get(step)?.release();
     this.#locks.delete(step);
   }

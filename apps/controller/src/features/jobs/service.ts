@@ -82,7 +82,7 @@ function jobView(stored: JobRow, runner: JobRunner): JobView {
     steps: steps.map((step) => {
       // The step of canceled maintenance stays pending.
       const isStopped = row.state === "running" ? step.state === "failed" : step.state !== "done";
-      const actions = (isStopped && kind.actions?.(step)) || [];
+      const actions = (isStopped && kind.actions?.(step, stored)) || [];
       return { ...stepView(step, job), ...(actions.length > 0 && { actions }) };
     }),
     ...kind.details?.(stored),

@@ -1,4 +1,4 @@
-/** Patch runs, and maintenance of one machine. Core decides every step; see docs/guides/patching.md. */
+/** Patch runs, releases, and maintenance of one machine. Core decides every step; see docs/guides/patching.md. */
 
 import { refuseTaking } from "@bulkhead/core/patching";
 import type { Base, Feature } from "../../base/feature.ts";
@@ -15,6 +15,9 @@ import { Halts } from "./halts.ts";
 import { patchFleet } from "./live-state.ts";
 import type { MachineStepOptions } from "./machine-step.ts";
 import { PatchJob } from "./patch-job.ts";
+import { ReleaseJob } from "./releases/release-job.ts";
+import { releaseService } from "./releases/service.ts";
+import { loadVersions, versionProblems } from "./releases/versions.ts";
 import { patchService } from "./service.ts";
 import { patchKinds } from "./stored-run.ts";
 import { jobWindows } from "./windows.ts";
@@ -44,7 +47,7 @@ export async function startPatching(
     serviceHistory: { periods },
     jobs: { runner },
     maintenance,
-    status: { snapshots },
+    status: { snapshots, versions },
     commands,
   }: Uses,
 ): Promise<PatchingFeature> {
@@ -60,7 +63,14 @@ export async function startPatching(
   // Two requests for the same machine must not both pass the plan.
   const runs = { ...options, halts, starts: new Mutex() };
   for (const kind of patchKinds) runner.register(new PatchJob(kind, runs));
+  await loadVersions(base.db, versions);
+  runner.register(new ReleaseJob({ ...runs, versions }));
   maintenance.addWindows(() => jobWindows(runner, base.clock.nowMs()));
-  const services = { patch: patchService(runs) };
-  return { runs, services: () => services, tick: () => halts.check(), problems: () => halts.problems() };
+  const services = { patch: patchService(runs), releases: releaseService({ ...runs, versions }) };
+  return {
+    runs,
+    services: () => services,
+    tick: () => halts.check(),
+    problems: () => [...halts.problems(), ...versionProblems(options, versions)],
+  };
 }

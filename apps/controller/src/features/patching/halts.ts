@@ -5,7 +5,7 @@ import type { JobRow, JobStepRow } from "@bulkhead/db";
 import type { Base } from "../../base/feature.ts";
 import { hasFailed } from "../jobs/job-kind.ts";
 import { type LiveStateOptions, machineOf, runningRuns, takenSteps } from "./live-state.ts";
-import { dataOf, inputOf, runKinds } from "./stored-run.ts";
+import { dataOf, inputOf, isSuperseded, nodeOf, runKinds } from "./stored-run.ts";
 
 /** A halt that leaves no machine out of service has no state to watch, so it is shown for this long. */
 const shownMs = 3_600_000;
@@ -29,8 +29,11 @@ export class Halts {
   }
 
   add(row: JobRow): void {
+    // A failed release is a problem only while it leaves a host out of service.
+    const isHalt = (step: JobStepRow): boolean =>
+      row.kind === "release" ? Boolean(dataOf(step).isLeftOut) && !isSuperseded(row, step) : hasFailed(step);
     for (const step of row.steps)
-      if (hasFailed(step) && !dataOf(step).isResolved) this.#open.set(step.name, { row, step });
+      if (isHalt(step) && !dataOf(step).isResolved) this.#open.set(nodeOf(step), { row, step });
   }
 
   /** Call it once a second. */
@@ -38,7 +41,7 @@ export class Halts {
     const { db, feed, log } = this.#options;
     for (const { row, step } of this.#open.values()) {
       if (!this.#isResolved(row, step)) continue;
-      this.#open.delete(step.name);
+      this.#open.delete(nodeOf(step));
       feed.notify();
       // Stored, or the problem would return when an admin drains the machine after a restart of the controller.
       const resolved = { ...step, data: { ...dataOf(step), isResolved: true } };
@@ -54,7 +57,8 @@ export class Halts {
       createProblem(row.kind === "drill" ? "drill-failed" : "patch-halted", placeOf(step), {
         ...about(step, "patch"),
         args: {
-          node: step.name,
+          node: nodeOf(step),
+          isRelease: row.kind === "release",
           job: row.id,
           isMaintenance: row.kind === "maintenance",
           stepMessage: step.message,
@@ -78,9 +82,11 @@ export class Halts {
     const { runner, clock } = this.#options;
     const finishedAt = step.finishedAt ?? row.startedAt;
     const isRetried = runningRuns(runner).some(
-      ({ startedAt, steps }) => startedAt > finishedAt && steps.some(({ name }) => name === step.name),
+      // A release does not return a host that it finds out of service.
+      ({ kind, startedAt, steps }) =>
+        kind !== "release" && startedAt > finishedAt && steps.some(({ name }) => name === nodeOf(step)),
     );
-    const machine = machineOf(this.#options, step.name);
+    const machine = machineOf(this.#options, nodeOf(step));
     if (isRetried || !machine) return true;
     return dataOf(step).isLeftOut ? machine.standing === "serving" : clock.nowMs() - finishedAt >= shownMs;
   }
@@ -93,6 +99,7 @@ function placeOf(step: JobStepRow): Place {
 }
 
 /** Names no nodes, because the window of the machine's planned reboot would then hide the problem. */
-function about({ name }: JobStepRow, topic: string): Pick<Problem, "key" | "subject" | "nodes"> {
+function about(step: JobStepRow, topic: string): Pick<Problem, "key" | "subject" | "nodes"> {
+  const name = nodeOf(step);
   return { key: `${topic} ${name}`, subject: { kind: "node", name }, nodes: [] };
 }

@@ -1,6 +1,6 @@
 /** Collects the live state on which core decides a patch run. */
 
-import { patchRuns } from "@bulkhead/core/fields";
+import { patchRuns, releases } from "@bulkhead/core/fields";
 import {
   defect,
   hostState,
@@ -16,7 +16,7 @@ import { coversCluster } from "@bulkhead/core/people";
 import { clustersOfNode, type NodePolicy, servicesIn } from "@bulkhead/core/plan";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import type { Base } from "../../base/feature.ts";
-import { lastInventory } from "../../base/reports/last-inventory.ts";
+import { installedOn, lastInventory } from "../../base/reports/last-inventory.ts";
 import { mergedView, nodeReports } from "../../base/reports/pair-reports.ts";
 import { isUnfinished, jobLabel } from "../jobs/job-kind.ts";
 import type { JobRunner } from "../jobs/job-runner.ts";
@@ -25,7 +25,7 @@ import { nodesOf } from "../status/members.ts";
 import { quorateReports } from "../status/mscs/protection.ts";
 import type { SnapshotBuilder } from "../status/snapshot.ts";
 import { keepalivedVips } from "./keepalived-vips.ts";
-import { dataOf, runKinds } from "./stored-run.ts";
+import { dataOf, isSuperseded, nodeOf, runKinds } from "./stored-run.ts";
 
 export interface LiveStateOptions extends Pick<Base, "fleetCache" | "live" | "clock"> {
   runner: JobRunner;
@@ -40,8 +40,9 @@ export function runningRuns(runner: JobRunner): JobRow[] {
 export function takenSteps(runner: JobRunner): { row: JobRow; step: JobStepRow; progress: Progress }[] {
   return runningRuns(runner).flatMap((row) =>
     row.steps.flatMap((step) => {
-      const { progress } = dataOf(step);
-      return progress && isUnfinished(step) ? [{ row, step, progress }] : [];
+      const { progress, isLeftOut } = dataOf(step);
+      const awaitsUndo = row.kind === "release" && isLeftOut && !isSuperseded(row, step);
+      return progress && (isUnfinished(step) || awaitsUndo) ? [{ row, step, progress }] : [];
     }),
   );
 }
@@ -54,7 +55,7 @@ export function patchFleet(options: LiveStateOptions, within: readonly string[] 
     clusters: [...wlbs, ...mscs].map(({ name }) => name).filter(isVisible),
     services: services.filter(({ cluster }) => isVisible(cluster)),
     pairs: mscs.filter(({ name }) => isVisible(name)),
-    taken: new Map(takenSteps(options.runner).map(({ row, step }) => [step.name, jobLabel(row)])),
+    taken: new Map(takenSteps(options.runner).map(({ row, step }) => [nodeOf(step), jobLabel(row)])),
     pooledUsers(group) {
       const intent = options.fleetCache.applied?.plan.intent;
       const pooled = new Set(
@@ -91,6 +92,8 @@ export function machineOf(options: LiveStateOptions, name: string): Machine | nu
     isReporting,
     bootId: (isReporting && live.get(name)?.inventory?.system?.bootId) || null,
     canPatch: inventory?.understands?.includes(patchRuns) ?? false,
+    canRelease: inventory?.understands?.includes(releases) ?? false,
+    installed: installedOn(row, live, clusters[0]),
     hasForeignPair: Boolean(inventory?.foreignPair),
     keepalived: keepalivedVips(options, name, inventory),
     operation: isSwitching ? { verb: "switch" } : membershipChange(options, members),

@@ -1,6 +1,7 @@
 /** One step of a patch run: asks core what to do with the machine, and does it, until core ends the step. */
 
-import { paragraph, usersOf, verbatim } from "@bulkhead/core/fleet";
+import { jobPermissions } from "@bulkhead/api/conditions";
+import { type Message, paragraph, usersOf, verbatim } from "@bulkhead/core/fleet";
 import { interruptionOf, interruptionsText } from "@bulkhead/core/history";
 import {
   type Action,
@@ -32,7 +33,7 @@ import {
   readReport,
   sendAction,
 } from "./node-commands.ts";
-import { dataOf, inputOf, type RunInput, runStateOf } from "./stored-run.ts";
+import { dataOf, inputOf, nodeOf, type RunInput, runStateOf } from "./stored-run.ts";
 
 export interface MachineStepOptions extends LiveStateOptions, NodeCommandOptions, MachineWatchOptions {
   periods: Pick<PeriodLog, "recorded">;
@@ -47,6 +48,8 @@ export interface MachineStep {
 
 /** The parts of a step that differ between a patch run and a drill. */
 export interface MachineWork {
+  /** It only restores an earlier state, so it also runs if the user has lost the role since. */
+  isUndo?: boolean;
   /** Asks the nodes what the next decision needs. */
   prepare(): Promise<void>;
   decide(progress: Progress | null, input: TurnInput): { decision: Decision; watch: Watch };
@@ -56,15 +59,28 @@ export interface MachineWork {
 }
 
 /** For deadlines, and for what only a query shows, such as the end of an update. */
-const pollMs = 1_000;
+export const pollMs = 1_000;
 
 /** The current status of each running step. */
-const statuses = new WeakMap<JobStepRow, StepStatus>();
+export const statuses = new WeakMap<JobStepRow, StepStatus>();
 
 export function machineStatus({ job, step }: MachineStep, now: number): StepStatus | null {
   if (step.state === "running") return statuses.get(step) ?? { text: say("checking") };
   const verdict = runVerdict(runStateOf(job.row), now);
   return verdict.kind === "wait" ? verdict : null;
+}
+
+/** The role of the user who started the job may have changed since. */
+export async function refuseActor(
+  options: MachineStepOptions,
+  { job: { row }, step }: MachineStep,
+  object: string,
+): Promise<Message | null> {
+  const { actor } = inputOf(row);
+  const grant = await currentGrant(options, actor);
+  const isAllowed =
+    grant && allows(grant, jobPermissions[row.kind]) && isWithin(grant.clusters, step.clusters);
+  return isAllowed ? null : say("not-allowed", actor.name, object);
 }
 
 export async function runMachine(
@@ -74,12 +90,10 @@ export async function runMachine(
 ): Promise<StepResult> {
   const { clock } = options;
   const { row } = job;
-  const { settings, actor, within } = inputOf(row);
-  if (!dataOf(step).progress) {
-    const grant = await currentGrant(options, actor);
-    if (!grant || !allows(grant, "operate") || !isWithin(grant.clusters, step.clusters))
-      return { state: "refused", message: say("not-allowed", actor.name, step.name) };
-  }
+  const { settings, within } = inputOf(row);
+  const needsGrant = !dataOf(step).progress && !work.isUndo;
+  const notAllowed = needsGrant ? await refuseActor(options, { job, step }, step.name) : null;
+  if (notAllowed) return { state: "refused", message: notAllowed };
   const fixed = {
     settings,
     clusters: row.steps.flatMap(({ clusters }) => clusters),
@@ -88,7 +102,7 @@ export async function runMachine(
   };
   const watch = new MachineWatch(options, dataOf(step).progress ?? null, (progress, seen) => {
     const fleet = patchFleet(options, within);
-    const machine = fleet.machine(step.name);
+    const machine = fleet.machine(nodeOf(step));
     const now = clock.nowMs();
     return (
       machine &&
@@ -121,8 +135,8 @@ async function carryOut(
     const data = dataOf(step);
     const { progress } = data;
     await work.prepare();
-    const machine = machineOf(options, step.name);
-    if (!machine) return { state: progress ? "failed" : "skipped", message: say("removed", step.name) };
+    const machine = machineOf(options, nodeOf(step));
+    if (!machine) return { state: progress ? "failed" : "skipped", message: say("removed", nodeOf(step)) };
     // Replacing the machine may be the purpose of its maintenance.
     const { machineId = machine.machineId } = progress && settings.update === "manual" ? machine : data;
     const change = changeSince({ machineId, role: data.role, clusters: step.clusters }, machine);

@@ -23,6 +23,12 @@ export const say = defineMessages({
       reason: render(why),
       cure: `Fix that on ${node}, or leave it out of the run.`,
     }),
+  "cannot-release": (node: string, why: Message) =>
+    createRefusal("B-patch-node", [["node", node]], {
+      message: `${node} cannot run the release script`,
+      reason: render(why),
+      cure: `Fix that on ${node}, and release again.`,
+    }),
   "cannot-control": (id: string, verb: PatchControl, isOtherKind: boolean) =>
     createRefusal("B-patch-state", [], {
       message: `Job ${id.slice(0, 8)} cannot be ${participles[verb]}`,

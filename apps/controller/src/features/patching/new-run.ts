@@ -52,7 +52,8 @@ export function planFacts(
 
 export interface NewRun
   extends Pick<JobRow, "kind" | "subject" | "title">,
-    Pick<PatchPlan, "request" | "refusals"> {
+    Pick<PatchPlan, "request" | "refusals">,
+    Pick<RunInput, "release"> {
   steps: NewStep[];
   /** For the audit event. The default is the run's settings. */
   detail?: object;
@@ -61,18 +62,28 @@ export interface NewRun
 /** Starts the job, unless one of its plan's `refusals` is an error. Both outcomes are audited. */
 export async function createRun(
   { db, runner, clock }: NewRunOptions,
-  { request, refusals, detail, ...job }: NewRun,
+  { request, refusals, detail, release, ...job }: NewRun,
   { actor, within }: { actor: Actor; within: Within },
 ): Promise<{ id: string } | { refusals: Refusal[] }> {
   const { targets: _targets, reviewed: _reviewed, startAt: wanted, endAt, ...settings } = request;
-  const at = clock.nowMs();
+  // After a restart, the start times decide the order of queued releases, and which one was the last.
+  const earlier = release ? runner.running("release").map(({ row }) => row.startedAt + 1) : [];
+  const at = Math.max(clock.nowMs(), ...earlier);
   const startAt = Math.max(wanted ?? at, at);
   const by = { kind: actor.kind, id: actor.id, name: actor.name };
   const input: RunInput = { settings, startAt, endAt, actor: by, within, pausedBy: null, isFinished: false };
-  const row = newJob({ ...job, by: actor.name, startedAt: at, input });
+  const row = newJob({
+    ...job,
+    by: actor.name,
+    startedAt: at,
+    input: { ...input, ...(release && { release }) },
+  });
   const times = { startAt: new Date(startAt).toISOString(), endAt: new Date(endAt).toISOString() };
-  const event = jobEvent(row, actor, { at, action: job.kind === "drill" ? "drill.start" : "patch.start" });
-  const nodes = [...new Set(namesOf(row.steps))];
+  const event = jobEvent(row, actor, {
+    at,
+    action: `${job.kind === "drill" || job.kind === "release" ? job.kind : "patch"}.start`,
+  });
+  const nodes = [...new Set(release ? row.steps.flatMap((step) => step.nodes) : namesOf(row.steps))];
   event.detail = { ...event.detail, ...(detail ?? settings), ...times, nodes };
   const errors = refusals.filter(({ severity }) => severity === "error");
   if (errors.length > 0) return await refuse(db, event, errors);

@@ -129,7 +129,7 @@ function updateArgs({ update, script, updateTimeoutS }: PatchSettings): Record<s
   return { update, timeoutS: String(updateTimeoutS), ...(script === null ? {} : { script }) };
 }
 
-async function sendCommand(
+export async function sendCommand(
   { hub }: NodeCommandOptions,
   node: string,
   command: { verb: CommandVerb; args: Record<string, string> },

@@ -8,6 +8,7 @@ import {
   type Machine,
   type PatchSettings,
   type Progress,
+  type ReleaseRequest,
   type RunState,
 } from "@bulkhead/core/patching";
 import type { FixAction } from "@bulkhead/core/problems";
@@ -16,7 +17,7 @@ import { say } from "./messages.ts";
 
 export const patchKinds = ["patch-run", "maintenance"] as const;
 /** The jobs that take machines out of service, and store them in this format. */
-export const runKinds = [...patchKinds, "drill"] as const;
+export const runKinds = [...patchKinds, "drill", "release"] as const;
 
 export interface RunInput {
   settings: PatchSettings;
@@ -29,10 +30,13 @@ export interface RunInput {
   pausedBy: string | null;
   /** Maintenance: the admin has finished the work. */
   isFinished: boolean;
+  release?: ReleaseRequest;
 }
 
 export interface StepData {
   role: Machine["role"];
+  /** The machine of a step that is not named after it. */
+  node?: string;
   /** Missing in runs that version 0.3 stored. */
   machineId?: string;
   /** Null until the machine is taken. */
@@ -53,6 +57,13 @@ export const inputOf = ({ input }: JobRow): RunInput => input as RunInput;
 
 export const dataOf = ({ data }: JobStepRow): StepData => data as StepData;
 
+export const nodeOf = (step: JobStepRow): string => dataOf(step).node ?? step.name;
+
+/** A release's undo has taken the step's machine again. */
+export function isSuperseded({ steps }: JobRow, step: JobStepRow): boolean {
+  return steps.some((later) => dataOf(later).node === step.name && dataOf(later).progress);
+}
+
 export function runStateOf(row: JobRow): RunState {
   const steps = row.steps.map((step) => ({
     ...step,
@@ -64,12 +75,15 @@ export function runStateOf(row: JobRow): RunState {
 /** Advice for the admin who cancels a held job. */
 export function leftBehind(step: JobStepRow): Message | null {
   const { role, progress } = dataOf(step);
-  return progress?.before === "serving" && canDrain({ role }) ? say("left-behind", { ...step, role }) : null;
+  return progress?.before === "serving" && canDrain({ role })
+    ? say("left-behind", { ...step, name: nodeOf(step), role })
+    : null;
 }
 
 /** From the stored state alone, because the step's message can quote a probe's output. */
 export function stepActions(step: JobStepRow): FixAction[] {
-  const { name, state } = step;
+  const { state } = step;
+  const name = nodeOf(step);
   const [cluster = ""] = step.clusters;
   const { role, progress, isLeftOut = true } = dataOf(step);
   // Maintenance that is canceled leaves its machine out too.

@@ -2,7 +2,9 @@
 import type { MaintenanceWindow } from "@bulkhead/core/incidents";
 import type { JobRunner } from "../jobs/job-runner.ts";
 import { takenSteps } from "./live-state.ts";
-import { inputOf } from "./stored-run.ts";
+import { inputOf, nodeOf } from "./stored-run.ts";
+
+const reasons: Record<string, string> = { maintenance: "Maintenance", drill: "Drill", release: "Release" };
 
 export function jobWindows(runner: JobRunner, now: number): MaintenanceWindow[] {
   return takenSteps(runner).flatMap(({ row, step, progress }) => {
@@ -15,8 +17,8 @@ export function jobWindows(runner: JobRunner, now: number): MaintenanceWindow[] 
     // Every other phase has its own timeout, so the window lasts as long as the step, and this is only the latest end.
     const latestEnd = beganAt + (drainTimeoutS + updateTimeoutS + 3 * healthTimeoutS) * 1000;
     return {
-      name: step.name,
-      reason: reason ?? (update === "manual" ? "Maintenance" : row.kind === "drill" ? "Drill" : "Patch run"),
+      name: nodeOf(step),
+      reason: reason ?? reasons[row.kind] ?? "Patch run",
       by: row.by,
       beganAt,
       until: update === "manual" && now < endAt ? endAt : latestEnd,

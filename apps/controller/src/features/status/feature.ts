@@ -19,6 +19,8 @@ import { ViolationLog } from "./violation-log.ts";
 
 export interface StatusFeature extends Feature {
   snapshots: SnapshotBuilder;
+  /** The version of each cluster's application. The feature `patching` fills it. */
+  versions: Map<string, string>;
 }
 
 interface Uses {
@@ -40,11 +42,13 @@ export function startStatus(base: Base, uses: Uses): StatusFeature {
   const { nodes, deployments, keyRotation, agentUpdates, history, maintenance } = uses;
   const { monitor, unitLogs } = uses.services;
   const poller = new MetricsPoller(base);
+  const versions = new Map<string, string>();
   const picture = new SnapshotBuilder({
     ...base,
     clones: nodes.clones,
     addresses: nodes.addresses,
     fleetName: "fleet",
+    versionOf: (cluster) => versions.get(cluster),
     services: () => uses.backups.withBackups(history.proofs.withProofs(unitLogs.withLogs(monitor.list()))),
     failedTestsOf: (pair) => history.proofs.failedTests(pair),
     keyRotationOf: (cluster) => keyRotation.rotations.view(cluster),
@@ -64,6 +68,7 @@ export function startStatus(base: Base, uses: Uses): StatusFeature {
   const services = { fleet: fleetService({ snapshots: picture, poller, feed: base.feed }) };
   return {
     snapshots: picture,
+    versions,
     services: () => services,
     tick() {
       // Metrics that no console shows can wait while bundles are being sent.

@@ -34,6 +34,7 @@ import { withMaintenanceWindows } from "./under-maintenance.ts";
 import { wlbsViolations } from "./violations.ts";
 import { findViolations, type ObservedNode, wallProblem } from "./wall-check.ts";
 import { clockProblems } from "./wlbs/clocks.ts";
+import { withVersions } from "./wlbs/versions.ts";
 import { type WlbsView, wlbsView } from "./wlbs/view.ts";
 
 export interface SnapshotOptions {
@@ -47,6 +48,7 @@ export interface SnapshotOptions {
   fleetName: string;
   services(): readonly Service[];
   keyRotationOf(cluster: string): KeyRotation | null;
+  versionOf?(cluster: string): string | undefined;
   /** Newest first, at most 32. */
   failoversOf(pair: string): readonly FailoverRecord[];
   failedTestsOf?: (pair: MscsPolicy) => { node: string; failure: string }[];
@@ -166,7 +168,7 @@ export class SnapshotBuilder {
           nodeView({ ...row, inventory: null }, fleetCache.policyOf(row.name), live),
       ),
       services,
-      wlbs: clusters.map(({ cluster }) => cluster),
+      wlbs: clusters.map(({ cluster }) => withVersions(cluster, this.#options)),
       mscs: pairs.map(({ pair }) => pair),
     };
     const ofPlaces = [...clusters, ...pairs].flatMap(({ problems }) => problems);

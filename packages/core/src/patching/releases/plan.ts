@@ -99,7 +99,7 @@ export function fallbackOf({ installed }: Machine, { version, current, from }: R
   );
 }
 
-export function skipOf({ taken }: PatchFleet, host: Machine, target: ReleaseTarget): PlannedHost["skip"] {
+function skipOf({ taken }: PatchFleet, host: Machine, target: ReleaseTarget): PlannedHost["skip"] {
   if (isCatchUp(target) && hasVersion(host.installed, target.version)) return "current";
   if (taken.has(host.name)) return "maintenance";
   return host.isReporting ? null : "down";

@@ -68,12 +68,20 @@ export const nodeCodes = {
     incident: "delayed",
   },
   "patch-halted": {
-    title: "A patch run or maintenance has halted",
+    title: "A patch run, release or maintenance has halted",
     severity: "warn",
     impact: "None by itself. The machine may be out of service, and later machines are not patched.",
     causes:
       "An update failed or hung, a machine did not come back, or something else became worse during the run.",
     fix: "Run `bulkhead jobs show ID`, and see [When a run halts](../guides/patching.md#when-a-run-halts).",
+  },
+  "version-differs": {
+    title: "A host does not have its cluster's version",
+    severity: "warn",
+    impact: "While the host is in service, its clients get another version of the application.",
+    causes:
+      "The host was down or in maintenance during a release, it joined the cluster later, or its installation failed.",
+    fix: "Run `bulkhead release CLUSTER`, which installs the cluster's version on the hosts that differ.",
   },
   "drill-failed": {
     title: "A drill has failed",

@@ -13,6 +13,23 @@ export const notReporting = ({ node }: OfNode): ProblemText => ({
   fix: connectionFix(node),
 });
 
+function versionText({
+  node,
+  cluster,
+  wanted,
+  version,
+  unfinished,
+}: OfNode &
+  Record<"cluster" | "wanted", string> &
+  Record<"version" | "unfinished", string | null>): ProblemText {
+  const recorded = version === null ? "no recorded version" : `version ${version}`;
+  const state = unfinished === null ? recorded : `an unfinished installation of ${unfinished}`;
+  return {
+    message: `${node} has ${state}. The version of ${cluster} is ${wanted}.`,
+    ...fixWith`To catch up, ${{ kind: "show", what: "release", name: cluster }}.`,
+  };
+}
+
 /** Without `node`, the disk is the controller's. */
 export function lowDiskText({
   node,
@@ -110,8 +127,12 @@ export const nodeTexts = {
     fix: "Check its storage, and look for errors with journalctl -k. If a backup has left it frozen, run fsfreeze --unfreeze on it.",
   }),
   "server-outdated": oldCodeText,
-  "patch-halted": (halt: Halt) =>
-    haltText(halt.isMaintenance ? "Maintenance halted" : "The patch run halted", halt),
+  "patch-halted": (halt: Halt & { isRelease?: boolean }) =>
+    haltText(
+      halt.isMaintenance ? "Maintenance halted" : `The ${halt.isRelease ? "release" : "patch run"} halted`,
+      halt,
+    ),
+  "version-differs": versionText,
   "drill-failed": (halt: Halt) => haltText("The drill failed", halt),
   "maintenance-overdue": ({ node, job, by, until }: OfNode & Record<"job" | "by" | "until", string>) => ({
     message: `${node} is still in maintenance, which ${by} planned until ${until}.`,

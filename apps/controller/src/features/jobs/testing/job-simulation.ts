@@ -39,6 +39,7 @@ const workOf: Partial<Record<string, Approval["work"]>> = {
   "mscs.pause": "patch",
   "patch.start": "patch",
   "patch.reboot": "patch",
+  install: "patch",
   "node.update": "update",
   bundle: "policy",
 };
@@ -162,7 +163,9 @@ export class JobSimulation implements SimulatedFleet {
     await this.settle();
     const steps = (await this.jobs()).flatMap((job) => (job.isHeld ? [] : job.steps));
     const active = steps.filter(({ startedAt, finishedAt }) => startedAt !== null && finishedAt === null);
-    this.#overtaken = new Set(active.map(({ name }) => name).filter((name) => this.#overtaken.has(name)));
+    this.#overtaken = new Set(
+      active.map(({ name }) => name.replace(/^Undo /, "")).filter((name) => this.#overtaken.has(name)),
+    );
   }
 
   async restart(between: () => unknown = () => {}): Promise<void> {

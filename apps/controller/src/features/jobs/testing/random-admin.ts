@@ -66,6 +66,11 @@ export class RandomAdmin {
         const request = { targets: [cluster], drainTimeoutS: 10, healthTimeoutS: 20 };
         return this.#start("drills.start", request, { work: "patch", nodes: members[cluster] });
       },
+      release: () => {
+        const cluster = this.#pick(["web", "shop"] as const);
+        const request = { cluster, version: this.#pick(["1", "2", "3"]), from: "0", drainTimeoutS: 10 };
+        return this.#start("releases.start", request, { work: "patch", nodes: members[cluster] });
+      },
       stopHost: () => this.#command("stop", this.#pick(hosts)),
       fail: () => {
         const machine = breakable();

@@ -2,7 +2,7 @@
 import { supportedFeatures } from "@bulkhead/core/fields";
 import type { PairCommand } from "@bulkhead/core/mscs";
 import { sampleGroupView } from "@bulkhead/core/mscs/testing/sample";
-import type { CommandResult, ToController } from "@bulkhead/protocol";
+import type { CommandResult, InventoryReport, ReleaseCall, ToController } from "@bulkhead/protocol";
 import type { Clock } from "@bulkhead/runtime";
 import { type Command, FakeAgent } from "../../../testing/fake-agent.ts";
 import { memberView, mscsStatus, ruleView, wlbsStatus } from "../../../testing/statuses.ts";
@@ -56,8 +56,11 @@ export class SimulatedMachine extends FakeAgent {
   /** Its server or its keepalived has failed. */
   isBroken = false;
   release = oldRelease;
+  installed: InventoryReport["installed"];
+  /** Its release script. Null if it has none. */
+  script: ((call: ReleaseCall) => "done" | "failed") | null = () => "done";
   readonly #fleet: SimulatedFleet;
-  readonly #updates = new Set<string | undefined>();
+  readonly #updates = new Map<string | undefined, "done" | "failed">();
   #reported = "";
   #boots = 0;
   #upAt = 0;
@@ -87,7 +90,8 @@ export class SimulatedMachine extends FakeAgent {
   }
 
   override get inventory(): FakeAgent["inventory"] {
-    const inventory = { ...super.inventory, release: this.release };
+    const { release, installed } = this;
+    const inventory = { ...super.inventory, release, ...(installed && { installed }) };
     if (!members.lb.includes(this.name)) return inventory;
     const state = this.isWorking ? "running" : "enabled";
     return {
@@ -143,16 +147,29 @@ export class SimulatedMachine extends FakeAgent {
     this.status = mscsStatus(this.name, { nodes, groups });
   }
 
+  #runScript(call: ReleaseCall): "done" | "failed" {
+    const { phase, cluster, version } = call;
+    this.#fleet.onTouch(this, phase);
+    const state = this.script?.(call) ?? "failed";
+    const unfinished = { cluster, version: this.installed?.version ?? null, unfinished: version };
+    if (phase === "install")
+      this.installed = state === "done" ? { cluster, version, unfinished: null } : unfinished;
+    return state;
+  }
+
   #obey({ verb, args }: Command): CommandResult {
     const ok = { code: "ok", message: "" } as const;
     if (verb === "patch.status") {
       if (this.#isRebooting) return { code: "failed", message: "Rebooting." };
-      const state = this.#updates.has(args["id"]) ? "done" : "absent";
+      const state = this.#updates.get(args["id"]) ?? "absent";
+      const output = state === "failed" ? "unpacking\nno such file\n" : "";
       return {
         ...ok,
-        data: { bootId: `${this.#boots}`, state, failure: null, reboot: { state: "required" }, output: "" },
+        data: { bootId: `${this.#boots}`, state, failure: null, reboot: { state: "required" }, output },
       };
     }
+    if (verb === "patch.check" && args["update"] === "release" && !this.script)
+      return { code: "refused", message: "/etc/bulkhead/release does not exist." };
     const order = verb === "mscs.order" ? (JSON.parse(args["order"] ?? "") as PairCommand) : null;
     const target = (order && this.#fleet.machines.get(order.object.name)) ?? this;
     const action = order ? `mscs.${order.verb}` : verb;
@@ -160,7 +177,9 @@ export class SimulatedMachine extends FakeAgent {
     if (["wlbs.drainstop", "wlbs.stop", "mscs.pause"].includes(action)) target.isStopped = true;
     if (["wlbs.start", "mscs.resume"].includes(action)) target.isStopped = false;
     if (verb === "node.update") this.release = newRelease();
-    if (verb === "patch.start") this.#updates.add(args["id"]);
+    if (verb === "patch.start") this.#updates.set(args["id"], "done");
+    if (verb === "patch.release" && !this.#updates.has(args["id"]))
+      this.#updates.set(args["id"], this.#runScript(JSON.parse(args["call"] ?? "") as ReleaseCall));
     if (verb === "patch.reboot" && args["bootId"] === `${this.#boots}`)
       [this.#boots, this.#upAt] = [this.#boots + 1, this.#fleet.clock.nowMs() + rebootMs];
     for (const machine of this.team) machine.report();
