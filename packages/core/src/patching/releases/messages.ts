@@ -15,7 +15,7 @@ export const sayRelease = defineMessages({
   "migration-interrupted": (node: string) =>
     `The migration on ${node} was interrupted, for example by a reboot, and may be half done. It was not repeated.`,
   "migration-overdue": (node: string, ms: number) =>
-    `The migration on ${node} is still running after ${duration(ms)}. It was not stopped. Inspect it there with systemctl status ${updateUnit}.`,
+    `The migration on ${node} is still running after ${duration(ms)}. It was not stopped. Inspect it there with systemctl status ${shellWord(updateUnit)}.`,
   "migration-silent": (node: string) => `${node} is not answering. Its migration may still be running.`,
 
   // One host.
