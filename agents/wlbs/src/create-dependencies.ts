@@ -11,6 +11,7 @@ import { startMetricsServer } from "./metrics/metrics-server.ts";
 import { runCheck } from "./probes/run-check.ts";
 import { raiseThreadPriority } from "./process-priority.ts";
 import { reloadUnit } from "./reloads/reload-unit.ts";
+import { Systemd } from "./workers/worker-system.ts";
 
 /** `program` is the entry point of the driver's thread. */
 export function createDependencies(program: URL): WlbsDependencies {
@@ -32,6 +33,7 @@ export function createDependencies(program: URL): WlbsDependencies {
     ping: (address) => ping(hookLauncher, address),
     solicit,
     hookLauncher,
+    createWorkerSystem: (stateDir) => new Systemd(stateDir),
     reloadUnit: (unit) => reloadUnit(unit, runWithLongTimeout),
     startMetricsServer,
   };

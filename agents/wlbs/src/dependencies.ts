@@ -7,6 +7,7 @@ import type { Neighbors } from "@bulkhead/nft";
 import type { HookLauncher, Logger, MetricsAddress, ModuleContext } from "@bulkhead/runtime";
 import type { Driver, DriverListener } from "./driver/driver-types.ts";
 import type { MetricsServer } from "./metrics/metrics-server.ts";
+import type { WorkerSystem } from "./workers/worker-system.ts";
 
 interface DriverInputs {
   context: ModuleContext;
@@ -47,6 +48,7 @@ export interface WlbsDependencies {
   /** Makes the kernel ask for the MAC of an IPv4 address. */
   solicit(address: string): void;
   hookLauncher: HookLauncher;
+  createWorkerSystem(stateDir: string): WorkerSystem;
   /** Returns why the reload failed, or null. Never rejects. */
   reloadUnit: (unit: string) => Promise<string | null>;
   /** Never rejects. */

@@ -30,6 +30,7 @@ import { ProbeRunner } from "./probes/probe-runner.ts";
 import { DrainReloader } from "./reloads/drain-reloader.ts";
 import { StateStore } from "./state-store.ts";
 import { TrafficTotals } from "./traffic.ts";
+import { WorkerRunner } from "./workers/worker-runner.ts";
 
 /** How often counters and connections are read. Peers and admins see data no fresher than this. */
 const samplePeriodMs = 1_000;
@@ -42,6 +43,8 @@ const restAfterMs = 30_000;
 const restCountPauseMs = 60_000;
 /** For the handover and the last hooks. systemd kills the agent 15 s after asking it to stop. */
 const exitLimitMs = 12_000;
+/** The share of that time for the workers to stop. */
+const workerExitLimitMs = 6_000;
 
 const overridesShutdownDrain: ReadonlySet<string> = new Set([
   "wlbs.start",
@@ -60,6 +63,7 @@ export class WlbsHost {
   readonly #probes: ProbeRunner;
   readonly #hooks: HookRunner;
   readonly #reloads: DrainReloader;
+  readonly #workers: WorkerRunner;
   readonly #listeners: ListenerWatch;
   readonly #clients: ClientWatch;
   readonly #link: ReceptionWatch;
@@ -110,6 +114,9 @@ export class WlbsHost {
     );
     this.#hooks = new HookRunner(context, dependencies.hookLauncher);
     this.#reloads = new DrainReloader(context, dependencies.reloadUnit);
+    this.#workers = new WorkerRunner(context, dependencies.createWorkerSystem(context.stateDir), (report) =>
+      this.#driver.assignWorkers(report),
+    );
     this.#listeners = new ListenerWatch(dependencies, clock);
     this.#clients = new ClientWatch(clock);
     this.#link = new ReceptionWatch({
@@ -158,6 +165,7 @@ export class WlbsHost {
     const rules = resolveSecrets(policy.rules, secrets);
     this.#probes.use(rules, { dedicatedIp: me.dedicatedIp, vip: policy.vips[0]?.address ?? "" });
     this.#hooks.use(policy, secrets);
+    this.#workers.use(policy);
     this.#reloads.use(policy);
     const { clock, log } = this.#context;
     const run = (): Promise<void> => this.#sample();
@@ -175,6 +183,7 @@ export class WlbsHost {
       ...machine,
       ...described,
       rules: described.rules.map((view) => this.#withClientEvidence(view)),
+      ...this.#workers.status(),
       ...(pendingProbes.length > 0 && { pendingProbes }),
       ...(probeFailures.length > 0 && { probeFailures }),
       ...(this.#link.loss && { linkLoss: this.#link.loss }),
@@ -201,6 +210,7 @@ export class WlbsHost {
   }
 
   async observe(depth: Depth): Promise<void> {
+    await this.#workers.refresh();
     await this.#driver.report();
     if (depth === "state" || this.#loop === null) return;
     // A hook may start or stop a server.
@@ -233,6 +243,7 @@ export class WlbsHost {
     try {
       if (verb === "wlbs.shutdown") return await this.#drainForShutdown(status());
       if (verb === "wlbs.trial") return { code: "ok", message: await this.#trial(args["action"]) };
+      if (verb === "wlbs.start" || verb === "wlbs.enable") this.#workers.retryNow();
       if (overridesShutdownDrain.has(verb)) this.#adoptShutdownDrain();
       // When idle, the count may be seconds old, and an admin who reads "0 open" will reboot.
       if (verb === "wlbs.drainstop" || verb === "wlbs.drain") await this.#countNow();
@@ -293,6 +304,7 @@ export class WlbsHost {
   async leave(): Promise<void> {
     const { clock } = this.#context;
     const deadline = clock.monotonicMs() + exitLimitMs;
+    await this.#workers.leave(workerExitLimitMs);
     await this.#stopLoops();
     // A restart must not cut a failback delay short.
     if (this.#driverStatus && this.#driverStatus.machine.failbackAt === undefined) this.#store.leave();
@@ -306,6 +318,7 @@ export class WlbsHost {
   }
 
   async release(): Promise<void> {
+    await this.#workers.release(exitLimitMs);
     await this.#stopLoops();
     await this.#driver.release();
     await this.#hooks.release(exitLimitMs);

@@ -45,7 +45,9 @@ function pathsOf(objects: readonly ObjectRef[]): string[][] {
     ] as const
   ).map((kind) => objects.find((object) => object.kind === kind)?.name);
   const isAnywhere = cluster === undefined && pair === undefined;
+  const field = objects.find(({ kind }) => kind === "fleet")?.name.split(".") ?? [undefined];
   const paths = [
+    field[2] === "workers" ? field : [undefined],
     ["wlbs", cluster, "rules", rule],
     ["wlbs", isAnywhere ? any : cluster, "hosts", host ?? node],
     ["wlbs", cluster, "vips", address],
@@ -55,7 +57,7 @@ function pathsOf(objects: readonly ObjectRef[]): string[][] {
     ["mscs", isAnywhere ? any : pair, "witness", node],
     ["wlbs", cluster],
     ["mscs", pair],
-    objects.find(({ kind }) => kind === "fleet")?.name.split(".") ?? [undefined],
+    field,
   ];
   return paths.filter((path): path is string[] => !path.includes(undefined));
 }

@@ -13,6 +13,8 @@ import {
   type RuleTarget,
   type RuleVerb,
   timingOf,
+  type WorkerAssignment,
+  type WorkerReport,
 } from "@bulkhead/core/wlbs";
 import { type Clock, type Logger, startTaskLoop, type TaskLoop } from "@bulkhead/runtime";
 import type {
@@ -112,6 +114,10 @@ export class DriverThread implements Driver {
 
   async dispatch(event: MainThreadEvent): Promise<void> {
     await this.#call("dispatch", event);
+  }
+
+  assignWorkers(report: WorkerReport): Promise<WorkerAssignment[]> {
+    return this.#call("assignWorkers", report) as Promise<WorkerAssignment[]>;
   }
 
   sample(isAtRest = false): Promise<KernelSample | null> {

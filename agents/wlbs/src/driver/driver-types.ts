@@ -20,6 +20,8 @@ import type {
   WlbsCode,
   WlbsPolicy,
   WlbsRequest,
+  WorkerAssignment,
+  WorkerReport,
 } from "@bulkhead/core/wlbs";
 import type { OpenMulticast, OpenUnicast } from "@bulkhead/net";
 import type { HeartbeatKey } from "@bulkhead/protocol";
@@ -80,6 +82,8 @@ export interface Driver {
   command(verb: HostVerb, deadlineMs: number | null): Promise<CommandReply>;
   ruleCommand(verb: RuleVerb, target: RuleTarget): Promise<CommandReply>;
   dispatch(event: MainThreadEvent): Promise<void>;
+  /** Reports the state of the workers' units. Don't call it again before the answer has been applied. */
+  assignWorkers(report: WorkerReport): Promise<WorkerAssignment[]>;
   /**
    * Returns null without a data plane. Also feeds claims, probes and sticky clients to the state machine, and reports the status.
    * See `DataPlaneBackend` for `isAtRest`.

@@ -16,6 +16,8 @@ import type {
   WlbsEffect,
   WlbsMessage,
   WlbsPolicy,
+  WorkerAssignment,
+  WorkerReport,
 } from "@bulkhead/core/wlbs";
 import { classifierOf, timingOf } from "@bulkhead/core/wlbs";
 import { startTaskLoop, type TaskLoop } from "@bulkhead/runtime";
@@ -144,6 +146,10 @@ export class WlbsDriver implements Driver {
 
   async dispatch(event: MainThreadEvent): Promise<void> {
     this.#machine.dispatch(event);
+  }
+
+  async assignWorkers(report: WorkerReport): Promise<WorkerAssignment[]> {
+    return this.#machine.assignWorkers(report);
   }
 
   async sample(isAtRest = false): Promise<KernelSample | null> {

@@ -13,6 +13,9 @@ import {
   type WlbsEffect,
   type WlbsEvent,
   type WlbsState,
+  type WorkerAssignment,
+  type WorkerReport,
+  workerAssignments,
 } from "@bulkhead/core/wlbs";
 import { type Clock, createWakeTimer, type WakeTimer } from "@bulkhead/runtime";
 
@@ -68,6 +71,11 @@ export class StateMachineRunner {
   status(): MachineStatus {
     if (this.#options.hasDeferred()) this.dispatch({ kind: "wake" });
     return statusOf(this.#state, this.now());
+  }
+
+  assignWorkers(report: WorkerReport): WorkerAssignment[] {
+    this.dispatch({ kind: "workers", ...report });
+    return workerAssignments(this.#state, this.now());
   }
 
   /** How long heartbeats can be left unread, in ms. */

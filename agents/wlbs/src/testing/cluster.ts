@@ -25,6 +25,7 @@ import type { WlbsDependencies } from "../dependencies.ts";
 import { WlbsDriver } from "../driver/driver.ts";
 import { wlbsModule } from "../wlbs-module.ts";
 import { FakeBackend } from "./fake-backend.ts";
+import { FakeWorkerSystem } from "./fake-worker-system.ts";
 
 const key = (fill: number): string => Buffer.alloc(32, fill).toString("base64");
 export const oldKey = { id: 1, key: key(1) };
@@ -69,6 +70,7 @@ export interface TestHost {
   hooks: { runs: HookRun[]; takesMs: number; output: string; failure: string | null; isRestarting: boolean };
   /** The units that were reloaded. Each reload fails with `failure` if that is set. */
   reloads: { units: string[]; failure: string | null };
+  workers: FakeWorkerSystem;
   /** Freezes the process: no timers fire and nothing is sent or received. Its kernel keeps running. */
   freeze(): void;
   status(): WlbsStatus;
@@ -128,6 +130,7 @@ export class TestCluster {
     const service = { outcome: { ok: true, text: "connection accepted", refused: false } as CheckOutcome };
     const hooks: TestHost["hooks"] = { runs: [], takesMs: 10, output: "", failure: null, isRestarting: true };
     const reloads: TestHost["reloads"] = { units: [], failure: null };
+    const workers = new FakeWorkerSystem();
     const skew = { ms: 0 };
     let isFrozen = false;
     const freeze = (): void => {
@@ -174,6 +177,7 @@ export class TestCluster {
         this.lastCheck = check;
         return service.outcome;
       },
+      createWorkerSystem: () => workers,
       hookLauncher: {
         run: (run, { signal, onOutput }) =>
           new Promise((resolve) => {
@@ -199,7 +203,7 @@ export class TestCluster {
       if (report.service !== "wlbs") throw new Error("not a WLBS report");
       return report.wlbs;
     };
-    return { module, kernel, warnings, link, service, hooks, reloads, skew, status, freeze };
+    return { module, kernel, warnings, link, service, hooks, reloads, workers, skew, status, freeze };
   }
 
   async started(node: string, bundleSecrets = secrets, policyToApply = nodePolicy): Promise<TestHost> {

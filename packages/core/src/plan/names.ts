@@ -33,7 +33,18 @@ function withHosts(cluster: WlbsIntent, named: NameResolver): WlbsIntent {
     weights: rule.weights && mapKeys(rule.weights, named),
     priorities: rule.priorities && mapKeys(rule.priorities, named),
   });
-  return { ...cluster, hosts: mapKeys(cluster.hosts, named), rules: mapValues(cluster.rules, withNames) };
+  const workers =
+    cluster.workers &&
+    mapValues(cluster.workers, (worker) => ({
+      ...worker,
+      priorities: worker.priorities && mapKeys(worker.priorities, named),
+    }));
+  return {
+    ...cluster,
+    hosts: mapKeys(cluster.hosts, named),
+    rules: mapValues(cluster.rules, withNames),
+    ...(workers && { workers }),
+  };
 }
 
 function withMembers(pair: MscsIntent, named: NameResolver): MscsIntent {
@@ -75,6 +86,7 @@ const scopeName = defineMessages({
   tier: (tier: Service) => (tier === "wlbs" ? "WLBS clusters" : "MSCS pairs"),
   hosts: (cluster: string) => `hosts of ${cluster}`,
   rules: (cluster: string) => `port rules of ${cluster}`,
+  workers: (cluster: string) => `port rules or workers of ${cluster}`,
   networks: (pair: string) => `networks of ${pair}`,
   groups: (pair: string) => `groups of ${pair}`,
   resources: (group: string) => `resources of group ${group}`,
@@ -110,6 +122,15 @@ function scopesOf({ wlbs, mscs }: Intent): Scope[] {
     ...Object.entries(wlbs).flatMap(([name, cluster]) => [
       scope(`wlbs.${name}.hosts`, scopeName("hosts", name), cluster.hosts),
       scope(`wlbs.${name}.rules`, scopeName("rules", name), cluster.rules),
+      ...(Object.keys(cluster.workers ?? {}).length === 0
+        ? []
+        : [
+            {
+              path: `wlbs.${name}.workers`,
+              what: scopeName("workers", name),
+              names: [...Object.keys(cluster.rules), ...Object.keys(cluster.workers ?? {})],
+            },
+          ]),
     ]),
     ...Object.entries(mscs).flatMap(([name, pair]) => [
       scope(`mscs.${name}.networks`, scopeName("networks", name), pair.networks),

@@ -5,6 +5,7 @@
  * - `probe`: what a rule's probes prove
  * - `state`: a host's state, the messages between hosts, and the state machine's events and effects
  * - `membership`: which peers are reachable, and which may be in the cluster
+ * - `workers`: which workers this host may run, and when one has failed
  * - `plane`: the desired state of the kernel
  * - `convergence`: how all members move from one bucket distribution to the next
  * - `query`: read-only status and diagnostics
@@ -86,6 +87,7 @@ export type {
 export { PAGE_CLIENTS, PAGE_KEYS } from "./state/messages.ts";
 export { memberKey, type WlbsState } from "./state/state.ts";
 export { timingOf } from "./state/timing.ts";
+export type { WorkerReport } from "./state/workers.ts";
 export * from "./switch-plan.ts";
 export { assignBuckets, bucketsOf } from "./table/assign.ts";
 export { quotas } from "./table/quotas.ts";
@@ -94,3 +96,5 @@ export { PART_BUCKETS } from "./table/wire.ts";
 export { addFlows, noFlow, noTraffic } from "./traffic.ts";
 export * from "./types.ts";
 export * from "./worker-fields.ts";
+export { type WorkerAssignment, workerAssignments } from "./workers/grants.ts";
+export * from "./workers/runs.ts";

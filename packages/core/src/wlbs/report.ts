@@ -121,7 +121,7 @@ const worker = z.object({
   /** Set by `wlbs enable`, `drain` and `disable`. */
   state: rule.shape.state,
   /**
-   * `running`: systemd reports the unit active here. `starting`: this host may run it, but it isn't active, or has only just restarted
+   * `running`: the unit is active here, or restarts after a clean exit. `starting`: this host may run it, but it isn't active, or has only just restarted
    * after a failure. `waiting`: this host is elected, but another may still run it. `minority`: this host has lost most of the others at
    * once, so it runs no workers. `failed`: this host has given up until its next retry. `unknown`: the unit hasn't been checked yet.
    */

@@ -34,6 +34,8 @@ const FLAG = {
 } as const;
 /** A ninth flag, in the byte of the stage. */
 const WAITING = 128;
+/** A tenth: the claims on workers follow `exceptions`. */
+const CLAIMS = 64;
 const MAC_BYTES = 6;
 /** Sizes of an acknowledgment: host ID and incarnation alone, and with the heartbeat's sequence number. */
 export const ACK_MEMBER_BYTES = 7;
@@ -66,9 +68,12 @@ function macText(bytes: Uint8Array): string {
 
 export function writeHeartbeat(beat: Heartbeat): Uint8Array {
   const out = new Writer().text(beat.cluster).text(beat.node);
-  out.u8(STAGES.indexOf(beat.stage) | (beat.waiting ? WAITING : 0)).u8(flagsOf(beat));
+  out
+    .u8(STAGES.indexOf(beat.stage) | (beat.waiting ? WAITING : 0) | (beat.workers ? CLAIMS : 0))
+    .u8(flagsOf(beat));
   if (beat.mac) out.raw(macBytes(beat.mac));
   out.digest(beat.policyDigest).u8(beat.ruleCount).u32(beat.closed).u32(beat.failing).u32(beat.exceptions);
+  if (beat.workers) out.u32(beat.workers);
   if (beat.phase) out.u8(PHASES.indexOf(beat.phase));
   if (beat.view) writeView(out, beat.view);
   out.u8(beat.acks.length);
@@ -128,20 +133,33 @@ export type HeartbeatContent = Omit<Heartbeat, "kind" | "acks" | keyof Sender>;
 export function readContent(input: Reader): HeartbeatContent | null {
   const [cluster, node] = [input.text(), input.text()];
   const stageByte = input.u8();
-  const stage = STAGES[stageByte & ~WAITING];
+  const stage = STAGES[stageByte & ~(WAITING | CLAIMS)];
   const flags = input.u8();
   const has = (name: keyof typeof FLAG): boolean => (flags & FLAG[name]) !== 0;
   const mac = has("mac") ? macText(input.raw(MAC_BYTES)) : null;
   const policyDigest = input.digest();
   const [ruleCount, closed, failing] = [input.u8(), input.u32(), input.u32()];
   const exceptions = input.u32();
+  const workers = stageByte & CLAIMS ? input.u32() : 0;
   const phase = has("phase") ? PHASES[input.u8()] : null;
   const view = has("view") ? readView(input, has("electorate")) : null;
   const viewIsWhole = (view !== null) === has("view") && (view !== null) === (stage === "member");
   if (!stage || phase === undefined || !viewIsWhole) return null;
   const own = { draining: has("draining"), clear: has("clear"), ready: has("ready"), linkUp: has("linkUp") };
   const states = { ...own, closed, failing, ...(stageByte & WAITING ? { waiting: true as const } : {}) };
-  return { cluster, node, mac, stage, ...states, policyDigest, ruleCount, view, phase, exceptions };
+  return {
+    cluster,
+    node,
+    mac,
+    stage,
+    ...states,
+    policyDigest,
+    ruleCount,
+    view,
+    phase,
+    exceptions,
+    ...(workers !== 0 && { workers }),
+  };
 }
 
 export function readAck(input: Reader): Ack {

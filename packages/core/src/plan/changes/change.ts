@@ -22,7 +22,7 @@ import {
   restartNeed,
   runsOf,
 } from "../../mscs/index.ts";
-import type { ClusterHost, PortRule, Vip } from "../../wlbs/index.ts";
+import type { ClusterHost, PortRule, Vip, WorkerPolicy } from "../../wlbs/index.ts";
 import type { NodePolicy } from "../types.ts";
 import { ruleText } from "./rule-text.ts";
 
@@ -73,6 +73,10 @@ export const change = defineMessages({
   "rule-added": (id: string, rule: PortRule) => `port rule ${id} is added: ${ruleText(rule)}`,
   "rule-removed": (id: string, isCovered: boolean) =>
     `port rule ${id} is removed: ${isCovered ? "other rules cover its ports" : "its traffic goes to the default host"}`,
+  "worker-added": (id: string, { unit }: WorkerPolicy) =>
+    `worker ${id} is added: ${unit} runs on one host, and is stopped on the others`,
+  "worker-removed": (id: string, { unit }: WorkerPolicy) =>
+    `worker ${id} is removed: ${unit} stops, and starts at the next boot on every host where it is enabled`,
   "probes-reordered": () => "the order of the probes changes",
   "hooks-reordered": () => "the order of the hooks changes",
 

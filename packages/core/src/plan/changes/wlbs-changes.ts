@@ -5,6 +5,7 @@ import { type Change, change, ownedBy, valueChange } from "./change.ts";
 import { changedFields, missingFrom, withFormer } from "./compare.ts";
 import { isCovered } from "./port-coverage.ts";
 import { ruleChanges } from "./wlbs-rule-changes.ts";
+import { workerChanges } from "./wlbs-worker-changes.ts";
 
 /** First for the cluster, then for hosts and port rules. */
 export function wlbsChanges(before: WlbsPolicy, after: WlbsPolicy): Change[] {
@@ -22,6 +23,7 @@ export function wlbsChanges(before: WlbsPolicy, after: WlbsPolicy): Change[] {
     ...withFormer(before.rules, rules, "name").flatMap(([old, rule]) =>
       old ? ruleChanges(old, rule, after) : change("rule-added", serviceId(cluster, rule.name), rule),
     ),
+    ...workerChanges(before, after),
   ];
 }
 

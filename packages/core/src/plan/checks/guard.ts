@@ -22,6 +22,7 @@ import * as wall from "./wall-checks.ts";
 import * as hosts from "./wlbs-host-checks.ts";
 import * as rules from "./wlbs-rule-checks.ts";
 import * as vips from "./wlbs-vip-checks.ts";
+import { checkWorkers } from "./wlbs-worker-checks.ts";
 
 type Check = (intent: Intent, inventory: Inventory) => RefusalMessage[];
 
@@ -48,6 +49,7 @@ const checks: readonly Check[] = [
   rules.checkR11,
   rules.checkR12,
   rules.checkRuleHosts,
+  checkWorkers,
   rules.checkR13,
   rules.checkR14,
   rules.checkIgnored,

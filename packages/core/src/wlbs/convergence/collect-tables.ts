@@ -5,6 +5,7 @@ import type { Incoming } from "../state/membership.ts";
 import type { EpochView, TableLayout, TablePart } from "../state/messages.ts";
 import { type Draft, policyFor, type WlbsState } from "../state/state.ts";
 import type { Distribution } from "../table/distribution.ts";
+import { slotsOf } from "../table/slots.ts";
 import { assemble, PART_BUCKETS, PARTS, partIndex } from "../table/wire.ts";
 
 /** Two hosts can both act as coordinator and send at the same time. Any more than that is short-lived. */
@@ -45,7 +46,7 @@ export function collectedDistribution(s: WlbsState, view: EpochView): Distributi
   const whole = assemble(
     incoming.layout,
     incoming.parts,
-    policy.rules.map(({ name }) => name),
+    slotsOf(policy).map(({ name }) => name),
   );
   return whole?.digest === view.tableDigest ? whole : null;
 }

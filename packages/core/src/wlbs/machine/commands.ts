@@ -6,6 +6,7 @@
 import type { HostVerb } from "../commands.ts";
 import { isWaiting, stopWaiting } from "../membership/failback.ts";
 import { removeVoter } from "../membership/majority.ts";
+import { ownClaims } from "../membership/worker-claims.ts";
 import { release, removePlane } from "../plane/plane.ts";
 import { forgetSessions } from "../plane/sessions.ts";
 import { allLingering } from "../plane/sticky.ts";
@@ -188,7 +189,7 @@ export function command(draft: Draft, event: WlbsEvent & { kind: "command" }): v
   persistState(draft);
 }
 
-/** Stops a draining host once it has no buckets and no connections (KB 242242), or when its deadline passes. */
+/** Stops a draining host once it has no workers, buckets or connections (KB 242242), or when its deadline passes. */
 export function finishDrain(draft: Draft): void {
   const { s, now } = draft;
   const { intent } = s;
@@ -196,7 +197,7 @@ export function finishDrain(draft: Draft): void {
   if (intent.drain.deadline !== null && now >= intent.drain.deadline) return expireDrain(draft);
   if (s.clients.open?.count !== 0 || s.clients.open.at < s.kernel.drainingSince) return;
   const atRest = s.standing.stage === "joining" || hasConverged(s.standing);
-  if (ownsAnything(s) || !atRest || allLingering(s) !== 0) return;
+  if (ownsAnything(s) || !atRest || allLingering(s) !== 0 || ownClaims(s) !== 0) return;
   halt(draft, "drained");
   persistState(draft);
 }

@@ -5,6 +5,7 @@ import { usePolicy } from "../plane/plane.ts";
 import { slotsDigest, wlbsPolicyDigest } from "../policy.ts";
 import type { DesiredState, WlbsEvent } from "../state/events.ts";
 import { type Draft, log, type WlbsState } from "../state/state.ts";
+import { slotsOf } from "../table/slots.ts";
 import type { ClusterHost, WlbsPolicy } from "../types.ts";
 import { beginJoining, halt, persistState } from "./commands.ts";
 import { awaitNewProbes } from "./first-probe.ts";
@@ -26,7 +27,9 @@ function keepEarlier(s: WlbsState): void {
 /** Drops the state of removed rules, so that a later rule with the same name does not inherit it. */
 function dropStaleRuleStates(s: WlbsState): void {
   const { newest, active } = s.policies;
-  const known = [newest, active].flatMap((held) => held?.policy.rules.map(({ name }) => name) ?? []);
+  const known = [newest, active].flatMap((held) =>
+    held ? slotsOf(held.policy).map(({ name }) => name) : [],
+  );
   const kept = Object.entries(s.intent.ruleStates).filter(([name]) => known.includes(name));
   s.intent.ruleStates = Object.fromEntries(kept);
 }
@@ -85,6 +88,7 @@ function changeIdentity(draft: Draft): void {
   if (s.standing.stage === "member") leaveEpoch(draft, "its host ID or cluster changed");
   s.standing.isReturning = false;
   s.votes.voters = [];
+  s.workers.electors = [];
   s.others.peers = new Map();
   s.others.departed = new Map();
   notices.drains = new Map();

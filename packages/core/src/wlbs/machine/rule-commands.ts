@@ -1,16 +1,17 @@
 /**
- * Commands for port rules on this host. The buckets of a closed rule move to other hosts. A disabled rule is blocked immediately,
+ * Commands for port rules and workers on this host. The buckets of a closed rule move to other hosts. A disabled rule is blocked immediately,
  * while a draining rule keeps its connections and stays draining until it is enabled again.
  */
 
 import { getOwn } from "../../fleet/records.ts";
 import type { RuleVerb } from "../commands.ts";
 import { applyRuleStates, install } from "../plane/plane.ts";
-import { formatRuleTarget } from "../query/target.ts";
+import { formatRuleTarget, workersOf } from "../query/target.ts";
 import { rulesOf } from "../rule-ports.ts";
-import type { WlbsCode, WlbsEvent } from "../state/events.ts";
+import type { RuleTarget, WlbsCode, WlbsEvent } from "../state/events.ts";
 import type { Draft, WlbsState } from "../state/state.ts";
 import type { RuleState } from "../types.ts";
+import { isMinority } from "../workers/absent-hosts.ts";
 import { persistState } from "./commands.ts";
 
 const STATES: Record<RuleVerb, RuleState> = { enable: "enabled", disable: "disabled", drain: "draining" };
@@ -19,6 +20,12 @@ const EFFECTS: Record<RuleVerb, string> = {
   enable: "accepts new connections again after convergence",
   disable: "is blocked on this host; other hosts take it over",
   drain: "accepts no new connections on this host and keeps the open ones",
+};
+
+const WORKER_EFFECTS: Record<RuleVerb, string> = {
+  enable: "may run on this host again",
+  disable: "stops on this host; another host takes it over",
+  drain: "stops on this host; another host takes it over",
 };
 
 /** The reason that this host cannot run a rule command now, or null. */
@@ -47,10 +54,14 @@ function runRuleCommand(draft: Draft, event: WlbsEvent & { kind: "ruleCommand" }
   const refusal = checkRunState(s);
   if (refusal) return refusal;
   const rules = rulesOf(s.policies.newest?.policy.rules ?? [], event.target);
-  if (rules.length === 0) return ["not-found", `No port rule contains ${formatRuleTarget(event.target)}.`];
+  const workers = workersOf(s.policies.newest?.policy ?? {}, event.target).map(({ name }) => name);
+  if (rules.length + workers.length === 0) return ["not-found", notFound(event.target)];
+  // The admin confirms that the missing hosts are down.
+  const endsMinority = event.verb === "enable" && event.target.worker !== undefined && isMinority(s);
+  if (endsMinority) s.workers.electors = [];
   const state = STATES[event.verb];
-  const names = rules.map(({ name }) => name);
-  const changing = names.filter((name) => ruleStateOf(s, name) !== state);
+  const names = [...rules.map(({ name }) => name), ...workers];
+  const changing = names.filter((name) => endsMinority || ruleStateOf(s, name) !== state);
   if (changing.length === 0) return ["already", `${names.join(", ")}: already ${state} on this host.`];
   for (const name of changing) setState(s, name, state);
   applyRuleStates(draft);
@@ -58,7 +69,22 @@ function runRuleCommand(draft: Draft, event: WlbsEvent & { kind: "ruleCommand" }
   if (s.identity.me) s.journal.lastChange = { hostId: s.identity.me.hostId, cause: "rule-state" };
   draft.urgent = true;
   persistState(draft);
-  return ["ok", `${changing.join(", ")}: ${EFFECTS[event.verb]}.`];
+  const sentence = (changed: string[], effects: typeof EFFECTS): string[] =>
+    changed.length > 0 ? [`${changed.join(", ")}: ${effects[event.verb]}.`] : [];
+  const ofRules = sentence(
+    changing.filter((name) => !workers.includes(name)),
+    EFFECTS,
+  );
+  const ofWorkers = sentence(
+    changing.filter((name) => workers.includes(name)),
+    WORKER_EFFECTS,
+  );
+  return ["ok", [...ofRules, ...ofWorkers].join(" ")];
+}
+
+function notFound(target: RuleTarget): string {
+  if (target.worker !== undefined) return `The cluster has no worker named ${target.worker}.`;
+  return `No port rule contains ${formatRuleTarget(target)}.`;
 }
 
 /** Responds immediately with one `commandDone`, and persists the new state. */

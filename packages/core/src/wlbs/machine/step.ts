@@ -21,6 +21,7 @@ import { emitHeartbeat, isListening } from "../membership/own-heartbeat.ts";
 import { forgetSilent, recordArrival, recordHeartbeat } from "../membership/peer-tracking.ts";
 import { isIdle } from "../membership/phases.ts";
 import { forgetRelapses } from "../membership/relapses.ts";
+import { ownClaims } from "../membership/worker-claims.ts";
 import {
   announce,
   announceSessions,
@@ -51,6 +52,8 @@ import {
   timing,
   type WlbsState,
 } from "../state/state.ts";
+import { trackAbsentHosts } from "../workers/absent-hosts.ts";
+import { recordWorkerReport } from "../workers/grants.ts";
 import { command, finishDrain, persistVoters } from "./commands.ts";
 import { requestProbes } from "./first-probe.ts";
 import {
@@ -152,6 +155,8 @@ function handleEvent(draft: Draft, event: WlbsEvent): void {
       draft.s.intent.isQuiet = event.isQuiet;
       draft.s.intent.announcement += 1;
       return;
+    case "workers":
+      return recordWorkerReport(draft, event);
     case "wake":
       return;
   }
@@ -219,6 +224,7 @@ function reevaluate(draft: Draft): void {
   checkKernel(draft);
   checkLink(draft);
   if (standing.stage === "leaving") return finishLeaving(draft);
+  trackAbsentHosts(draft);
   endHolds(draft);
   followNewest(draft);
   handleDeafness(draft);
@@ -234,6 +240,7 @@ function reevaluate(draft: Draft): void {
     coordinate(draft);
   }
   progress(draft);
+  trackAbsentHosts(draft);
   finishDrain(draft);
   updateForeignClients(draft, false);
   refreshResets(draft);
@@ -276,9 +283,10 @@ function checkKernel(draft: Draft): void {
   }
 }
 
-/** A leaving host repeats its last heartbeat for one detection time, in case a datagram is lost. */
+/** A leaving host repeats its last heartbeat for one detection time, in case a datagram is lost. The time starts once its workers have stopped. */
 function finishLeaving(draft: Draft): void {
   const { s, now } = draft;
+  if (ownClaims(s) !== 0) s.standing.stageSince = now;
   if (now - s.standing.stageSince < timing(s).detectMs) return;
   s.standing.stage = "stopped";
   s.others.peers = new Map();

@@ -6,6 +6,7 @@ import { isWaiting } from "./failback.ts";
 import { acknowledges, livePeers } from "./peer-tracking.ts";
 import { deniesLink } from "./reception.ts";
 import { ownMasks } from "./rule-flags.ts";
+import { ownClaims } from "./worker-claims.ts";
 
 /** How many of our own heartbeats are remembered, to convert acknowledgments into send times. */
 const SENT_MAX = 64;
@@ -30,6 +31,7 @@ export function isReady(s: WlbsState): boolean {
 function buildHeartbeat(s: WlbsState, now: number): Omit<Heartbeat, "seq"> {
   const { policies, standing, kernel } = s;
   if (!policies.newest || standing.stage === "stopped") throw new Error("a stopped host sends no heartbeats");
+  const claims = ownClaims(s);
   return {
     kind: "beat",
     cluster: policies.newest.policy.cluster,
@@ -46,6 +48,7 @@ function buildHeartbeat(s: WlbsState, now: number): Omit<Heartbeat, "seq"> {
     policyDigest: policies.newest.digest,
     ruleCount: policies.newest.policy.rules.length,
     ...ownMasks(s),
+    ...(claims !== 0 && { workers: claims }),
     exceptions: s.notices.announced.exceptions.version,
     view: standing.stage === "member" ? standing.view : null,
     phase: standing.stage === "member" ? standing.phase : null,

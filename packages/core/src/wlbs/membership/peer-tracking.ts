@@ -51,6 +51,7 @@ const COMPARED_FIELDS: readonly (keyof Heartbeat)[] = [
   "policyDigest",
   "closed",
   "failing",
+  "workers",
   "exceptions",
   "mac",
 ];

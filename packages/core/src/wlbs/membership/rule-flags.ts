@@ -5,17 +5,22 @@ import { isProbed } from "../policy.ts";
 import type { StoredPolicy } from "../state/identity.ts";
 import type { Heartbeat } from "../state/messages.ts";
 import { policyFor, type WlbsState } from "../state/state.ts";
+import { slotsOf } from "../table/slots.ts";
 import type { WlbsPolicy } from "../types.ts";
+import { unavailableWorkers } from "./worker-claims.ts";
 
 const NONE: ReadonlySet<string> = new Set();
 
 function toMask(policy: WlbsPolicy, isSet: (rule: string) => boolean): number {
-  return policy.rules.reduce((mask, { name }, slot) => (isSet(name) ? (mask | (1 << slot)) >>> 0 : mask), 0);
+  return slotsOf(policy).reduce(
+    (mask, { name }, slot) => (isSet(name) ? (mask | (1 << slot)) >>> 0 : mask),
+    0,
+  );
 }
 
 function toNames(mask: number, policy: WlbsPolicy | undefined): ReadonlySet<string> {
   if (mask === 0 || !policy) return NONE;
-  return new Set(policy.rules.flatMap(({ name }, slot) => ((mask & (1 << slot)) === 0 ? [] : [name])));
+  return new Set(slotsOf(policy).flatMap(({ name }, slot) => ((mask & (1 << slot)) === 0 ? [] : [name])));
 }
 
 /** The policy whose slots our heartbeat's bits refer to. */
@@ -42,10 +47,14 @@ function unreported(s: WlbsState, policy: WlbsPolicy | undefined): string[] {
 export function ownMasks(s: WlbsState): { closed: number; failing: number } {
   const policy = flagPolicy(s)?.policy;
   if (!policy) return { closed: 0, failing: 0 };
+  const unavailable = unavailableWorkers(s, policy);
   return {
     closed: toMask(
       policy,
-      (rule) => getOwn(s.intent.ruleStates, rule) !== undefined || s.seen.unproven.has(rule),
+      (rule) =>
+        getOwn(s.intent.ruleStates, rule) !== undefined ||
+        s.seen.unproven.has(rule) ||
+        unavailable.includes(rule),
     ),
     failing: toMask(policy, (rule) => s.seen.health.get(rule)?.health === "failing"),
   };
@@ -58,6 +67,7 @@ export function ownFlags(s: WlbsState): { closed: ReadonlySet<string>; failing: 
     closed: new Set([
       ...Object.keys(s.intent.ruleStates),
       ...s.seen.unproven.keys(),
+      ...unavailableWorkers(s, flagPolicy(s)?.policy),
       ...unreported(s, flagPolicy(s)?.policy),
     ]),
     failing: new Set(failing.map(([rule]) => rule)),

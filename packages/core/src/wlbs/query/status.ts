@@ -131,8 +131,13 @@ function pendingRules(s: WlbsState): Pick<WlbsStatus, "pendingRules"> {
   return pending.length > 0 ? { pendingRules: pending } : {};
 }
 
+/** The tables of the port rules, without those of the workers. */
+function ruleTables(s: WlbsState): OwnerTable[] {
+  return distinctTables(s.tables.distribution.slots.slice(0, shownPolicy(s)?.rules.length));
+}
+
 function ruleViews(s: WlbsState): RuleView[] {
-  const tables = distinctTables(s.tables.distribution.slots);
+  const tables = ruleTables(s);
   return (shownPolicy(s)?.rules ?? []).map((rule) => {
     const slot = (s.policies.active?.policy.rules ?? []).findIndex(({ name }) => name === rule.name);
     const marks = s.kernel.present ? s.kernel.slots[slot] : null;
@@ -194,7 +199,7 @@ export function statusOf(s: WlbsState, now: number): MachineStatus {
     since: journal.shown.since,
     ...(standing.stage === "member" && { joinedAt: standing.stageSince }),
     members: members(s, now),
-    tables: standing.view ? distinctTables(s.tables.distribution.slots).map(textOf) : [],
+    tables: standing.view ? ruleTables(s).map(textOf) : [],
     rules,
     ...pendingRules(s),
     history: journal.history,

@@ -2,7 +2,7 @@
  * The output of `wlbs query`: the host's convergence count, its state and its peers. Scripts depend on its layout.
  */
 import { outputText } from "../../fleet/index.ts";
-import type { MemberView, RuleView, WlbsStatus } from "../types.ts";
+import type { MemberView, RuleView, WlbsStatus, WorkerView } from "../types.ts";
 
 function stateLines(status: WlbsStatus): string[] {
   const host = `Host ${status.hostId}`;
@@ -37,6 +37,10 @@ function ruleLine({ name, state, health, healthText, openConnections }: RuleView
   return `Port rule ${name}: ${state}${probe}, ${openConnections} open connections`;
 }
 
+function workerLine({ name, unit, state, phase, failure }: WorkerView): string {
+  return `Worker ${name} (${unit}): ${phase}${state === "enabled" ? "" : `, ${state}`}${failure ? `; ${failure.text}` : ""}`;
+}
+
 function drainLine({ drain }: WlbsStatus): string[] {
   if (!drain) return [];
   const left = drain.estimateS === null ? "" : `; about ${drain.estimateS} s to go`;
@@ -49,6 +53,7 @@ export function renderQuery(status: WlbsStatus): string {
   const lines = [
     `WLBS cluster ${status.cluster}, host ${status.hostId}`,
     ...stateLines(status),
+    ...(status.workers ?? []).map(workerLine),
     ...drainLine(status),
   ];
   if (status.cause) lines.push(`Cause: ${status.cause}`);

@@ -20,6 +20,7 @@ import {
 } from "../types.ts";
 import type { WlbsMessage } from "./messages.ts";
 import type { Voters } from "./votes.ts";
+import type { WorkerReport } from "./workers.ts";
 
 /** A command's target (`vip:port`, `all:port` or `all`), which selects the whole rule that contains the port. Null matches any. */
 export interface RuleTarget {
@@ -146,6 +147,8 @@ export type WlbsEvent =
   | { kind: "unheard"; now: number; from: UnheardHost[] }
   /** The kernel with this dedicated IP has answered a roll call. */
   | { kind: "present"; now: number; address: string }
+  /** Sent several times a second on a host with workers. The answer is `workerAssignments`. */
+  | ({ kind: "workers"; now: number } & WorkerReport)
   | { kind: "wake"; now: number };
 
 /** Work for the agent's main thread. `testLink` comes from a peer that has measured a loss. */

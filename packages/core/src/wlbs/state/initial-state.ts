@@ -11,6 +11,7 @@ import { initialObservations } from "./observations.ts";
 import { initialPeerState } from "./peers.ts";
 import type { WlbsState } from "./state.ts";
 import { initialVotes } from "./votes.ts";
+import { initialWorkers } from "./workers.ts";
 
 /**
  * All buckets count as draining until the connections have been counted, because the plane of an earlier agent process may still
@@ -33,6 +34,7 @@ export function initialState({ incarnation }: { incarnation: number }): WlbsStat
     notices: initialAnnouncements(),
     holdings: initialHoldings(),
     seen: initialObservations(),
+    workers: initialWorkers(),
     journal: emptyJournal(),
   };
 }

@@ -100,6 +100,11 @@ export interface Heartbeat extends Envelope {
   closed: number;
   /** The rules whose probe fails on this host, in the same encoding. */
   failing: number;
+  /**
+   * The workers that may be running on this host, absent if there are none. Once the phase is `applied`, bit n is worker n of the policy in
+   * `view`. Older agents reject it, but a cluster with workers has none.
+   */
+  workers?: number;
   /** The version of this host's newest exceptions, or 0 if it never had any. A host needs them before it takes buckets. */
   exceptions: number;
   /** Null unless stage is member. */

@@ -15,6 +15,7 @@ import type { Observations } from "./observations.ts";
 import type { PeerState } from "./peers.ts";
 import { type Timing, timingOf } from "./timing.ts";
 import type { Votes } from "./votes.ts";
+import type { WorkerState } from "./workers.ts";
 
 /**
  * The state is split into parts that change together. Any code may read any part; each comment lists who writes it. In addition, a
@@ -49,6 +50,8 @@ export interface WlbsState {
   holdings: HoldingsState;
   /** The agent's observations. Written by `machine/observations.ts`, `machine/first-probe.ts` and `convergence/deafness.ts`. */
   seen: Observations;
+  /** Where the workers may be running. Written by `workers/`; `enable` resets the electors. */
+  workers: WorkerState;
   /** The history that is kept for reports: convergences, epoch conflicts and problems. */
   journal: Journal;
 }
@@ -88,6 +91,7 @@ export function copyState(s: WlbsState): WlbsState {
     notices: { ...s.notices },
     holdings: { ...s.holdings },
     seen: { ...s.seen },
+    workers: { ...s.workers },
     journal: { ...s.journal },
   };
 }

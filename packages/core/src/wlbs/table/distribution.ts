@@ -8,6 +8,7 @@ import { assignBuckets, emptyTable } from "./assign.ts";
 import { digestBytes } from "./digest.ts";
 import { quotas } from "./quotas.ts";
 import { type MemberState, type Share, sharesOf } from "./shares.ts";
+import { slotsOf } from "./slots.ts";
 
 /** A table with its bucket counts, indexed by host ID. Index 0 counts the unowned buckets. */
 export interface OwnerTable {
@@ -16,7 +17,7 @@ export interface OwnerTable {
 }
 
 export interface Distribution {
-  /** Names of the rules, by slot. */
+  /** Names of the rules and workers, by slot. */
   rules: string[];
   /** The table for each slot, or null for a disabled rule. Equal tables are the same object. */
   slots: (OwnerTable | null)[];
@@ -93,7 +94,7 @@ function quotaKey(shares: readonly Share[]): string {
 /** Disabled rules are in no group. */
 function groupRules(present: Distribution, takers: readonly MemberState[], policy: WlbsPolicy): RuleGroup[] {
   const groups: RuleGroup[] = [];
-  for (const [slot, rule] of policy.rules.entries()) {
+  for (const [slot, rule] of slotsOf(policy).entries()) {
     const shares = sharesOf(rule, takers, tableOf(present, rule.name)?.counts)?.filter(
       ({ weight }) => weight > 0,
     );
@@ -161,7 +162,7 @@ export function nextDistribution(
   takers: readonly MemberState[],
   policy: WlbsPolicy,
 ): Distribution {
-  const names = policy.rules.map(({ name }) => name);
+  const names = slotsOf(policy).map(({ name }) => name);
   const groups = groupRules(base, takers, policy);
   const tablesOf = ({ slots }: RuleGroup): OwnerTable[] =>
     slots

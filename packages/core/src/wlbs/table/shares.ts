@@ -3,8 +3,9 @@
  * A host gets no share if it is draining, has closed the rule, or fails its probe. During its failback delay, or with a bad link, it gets one only if
  * no other host can take the rule.
  */
-import { BUCKET_COUNT, type PortRule } from "../types.ts";
+import { BUCKET_COUNT } from "../types.ts";
 import type { Share } from "./quotas.ts";
+import type { Slot } from "./slots.ts";
 
 export type { Share };
 
@@ -23,17 +24,17 @@ export interface MemberState {
   failing: ReadonlySet<string>;
 }
 
-function weightOf(rule: PortRule, hostId: number): number {
+function weightOf(rule: Slot, hostId: number): number {
   if (rule.mode === "single") return 1;
   return rule.weights.find((row) => row.hostId === hostId)?.weight ?? 0;
 }
 
-function priorityOf(rule: PortRule, hostId: number): number {
+function priorityOf(rule: Slot, hostId: number): number {
   return rule.priorities.find((row) => row.hostId === hostId)?.priority ?? Number.POSITIVE_INFINITY;
 }
 
 /** Excludes failing hosts, unless all hosts fail and the rule has `whenAllFail: serve`. */
-function withoutFailing(rule: PortRule, open: MemberState[]): MemberState[] {
+function withoutFailing(rule: Slot, open: MemberState[]): MemberState[] {
   if (!rule.probe) return open;
   const healthy = open.filter(({ failing }) => !failing.has(rule.name));
   return healthy.length === 0 && rule.probe.whenAllFail === "serve" ? open : healthy;
@@ -53,13 +54,13 @@ export function preferredHosts<Member extends MemberState>(
   return ready.length > 0 ? ready : linked;
 }
 
-function bestOf(rule: PortRule, hostIds: ReadonlySet<number>): number | undefined {
+function bestOf(rule: Slot, hostIds: ReadonlySet<number>): number | undefined {
   return [...hostIds].sort((a, b) => priorityOf(rule, a) - priorityOf(rule, b) || a - b)[0];
 }
 
 /** One share per member, sorted by host ID, or null for a disabled rule. `present` has the rule's current bucket counts, by host ID. */
 export function sharesOf(
-  rule: PortRule,
+  rule: Slot,
   members: readonly MemberState[],
   present: readonly number[] = [],
 ): Share[] | null {

@@ -1,0 +1,40 @@
+/** Interprets what systemd reports about a worker's units. */
+import type { RunObservation } from "@bulkhead/core/wlbs";
+
+export const shownProperties =
+  "LoadState,ActiveState,SubState,Job,Unit,Type,Result,RuntimeMaxUSec,InactiveExitTimestampMonotonic";
+
+export type Properties = Partial<Record<string, string>>;
+
+/** `systemctl show` separates units with an empty line. */
+export function parseShow(output: string): Properties[] {
+  const entryOf = (line: string): [string, string] => [
+    line.slice(0, line.indexOf("=")),
+    line.slice(line.indexOf("=") + 1),
+  ];
+  return output
+    .trim()
+    .split("\n\n")
+    .map((block) => Object.fromEntries(block.split("\n").map(entryOf)));
+}
+
+export function activityOf({ ActiveState, SubState, Type, Job }: Properties): RunObservation["activity"] {
+  if (ActiveState === "active" || ActiveState === "reloading") return "active";
+  if (Type === "oneshot" && SubState === "start") return "active";
+  return (ActiveState === "inactive" || ActiveState === "failed") && !Job ? "inactive" : "changing";
+}
+
+/** Describes a line that the drop-in has recorded, or returns null for a clean exit. */
+export function exitFailure(
+  service: string,
+  line: string,
+  { RuntimeMaxUSec, Type }: Properties,
+): string | null {
+  const [result = "", how, status] = line.split(" ");
+  const hasTimeLimit = RuntimeMaxUSec !== "infinity" && Type !== "oneshot";
+  if (result === "success" || result === "exec-condition" || (result === "timeout" && hasTimeLimit))
+    return null;
+  if (result === "exit-code" && how === "exited") return `${service} exited with status ${status}`;
+  if (result === "signal" || result === "core-dump") return `${service} was killed by signal ${status}`;
+  return `${service} failed with result ${result}`;
+}

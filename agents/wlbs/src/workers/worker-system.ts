@@ -1,0 +1,188 @@
+/** Reads and controls the units of workers through systemd. A worker is identified by its unit. */
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmdirSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, join } from "node:path";
+import type { RunObservation } from "@bulkhead/core/wlbs";
+import { runCommand, serviceDirectory } from "@bulkhead/runtime";
+import {
+  dropInName,
+  dropInText,
+  guardArguments,
+  guardName,
+  guardScript,
+  leaseText,
+  ownerKey,
+} from "./guard.ts";
+import { activityOf, exitFailure, type Properties, parseShow, shownProperties } from "./unit-facts.ts";
+
+export interface UnitFacts extends Pick<RunObservation, "activity" | "exits"> {
+  /** The worker's unit, and a timer's service. */
+  units: string[];
+  /** The first of them that systemd cannot load. */
+  missing: string | null;
+  /** None of them is running or about to. */
+  isStopped: boolean;
+  guard: RunObservation["activity"];
+}
+
+export interface WorkerSystem {
+  /** The workers that have drop-ins on this machine. */
+  installed(): string[];
+  /** The clock of the leases. */
+  uptimeMs(): number;
+  writeLease(worker: string, untilUptimeMs: number, stopTimeoutS: number): void;
+  removeLease(worker: string): void;
+  /** Each exit is returned once. */
+  read(worker: string): Promise<UnitFacts>;
+  /** Writes the drop-ins that keep the units from starting without the guard's permit. */
+  install(worker: string, units: readonly string[]): Promise<void>;
+  uninstall(worker: string): Promise<void>;
+  /** Without a lease, the guard only stops the units. */
+  startGuard(worker: string, units: readonly string[], stopTimeoutS: number): Promise<void>;
+  stopGuard(worker: string): Promise<void>;
+  start(worker: string, units: readonly string[]): Promise<void>;
+  /** Keeps the unit from starting at boot. */
+  disable(worker: string): Promise<void>;
+}
+
+const unitDirectory = "/etc/systemd/system";
+
+async function run(program: string, ...args: string[]): Promise<string> {
+  const { exitCode, stdout, stderr } = await runCommand(program, args);
+  if (exitCode !== 0) throw new Error(`${program} failed: ${stderr.trim().slice(0, 200) || "no response"}`);
+  return stdout;
+}
+
+const show = async (...units: string[]): Promise<Properties[]> =>
+  parseShow(await run("systemctl", "show", `--property=${shownProperties}`, "--", ...units));
+
+/** Returns false if the file is already up to date. The modes are explicit because of the agent's umask. */
+function write(file: string, text: string): boolean {
+  if (existsSync(file) && readFileSync(file, "utf8") === text) return false;
+  if (mkdirSync(dirname(file), { recursive: true }) !== undefined) chmodSync(dirname(file), 0o755);
+  writeFileSync(`${file}.new`, text, { flush: true });
+  chmodSync(`${file}.new`, 0o644);
+  renameSync(`${file}.new`, file);
+  return true;
+}
+
+function dropIns(): { file: string; worker: string }[] {
+  if (!existsSync(unitDirectory)) return [];
+  const files = readdirSync(unitDirectory).map((name) => join(unitDirectory, name, dropInName));
+  return files.filter(existsSync).flatMap((file) => {
+    const worker = new RegExp(`^${ownerKey}=(.+)$`, "m").exec(readFileSync(file, "utf8"))?.[1];
+    return worker === undefined ? [] : [{ file, worker }];
+  });
+}
+
+export class Systemd implements WorkerSystem {
+  readonly #script: string;
+  /** The drop-ins that systemd has loaded. An earlier process may have exited between writing and reloading. */
+  readonly #loaded = new Set<string>();
+  /** The last start of each service that failed before any command ran. */
+  readonly #failedStarts = new Map<string, string | undefined>();
+
+  constructor(stateDir: string) {
+    this.#script = join(stateDir, "worker-guard.sh");
+  }
+
+  installed(): string[] {
+    return serviceDirectory() === null ? [] : [...new Set(dropIns().map(({ worker }) => worker))];
+  }
+
+  uptimeMs(): number {
+    return Number.parseFloat(readFileSync("/proc/uptime", "utf8")) * 1_000;
+  }
+
+  writeLease(worker: string, untilUptimeMs: number, stopTimeoutS: number): void {
+    const file = runtimeFile(worker, "lease");
+    writeFileSync(`${file}.new`, leaseText(untilUptimeMs, stopTimeoutS));
+    renameSync(`${file}.new`, file);
+  }
+
+  removeLease(worker: string): void {
+    rmSync(runtimeFile(worker, "lease"), { force: true });
+  }
+
+  async read(worker: string): Promise<UnitFacts> {
+    // The guard comes first: if it has exited by then, it starts and stops nothing afterward.
+    const [guard = {}, own = {}] = await show(`${guardName(worker)}.service`, worker);
+    const service = worker.endsWith(".timer") ? own["Unit"] || worker.replace(/timer$/, "service") : worker;
+    const [ofService = {}] = service === worker ? [own] : await show(service);
+    return {
+      units: [...new Set([worker, service])],
+      missing: own["LoadState"] !== "loaded" ? worker : ofService["LoadState"] !== "loaded" ? service : null,
+      activity: activityOf(own),
+      isStopped: [own, ofService].every((each) => activityOf(each) === "inactive"),
+      guard: activityOf(guard),
+      exits: this.#takeExits(worker, ofService).map((line) => exitFailure(service, line, ofService)),
+    };
+  }
+
+  #takeExits(worker: string, { Result, InactiveExitTimestampMonotonic: startedAt }: Properties): string[] {
+    const file = runtimeFile(worker, "exits");
+    // After an error such as a missing EnvironmentFile, the drop-in's command cannot run either.
+    const isUnrecorded = Result === "resources" && this.#failedStarts.get(worker) !== startedAt;
+    if (isUnrecorded) this.#failedStarts.set(worker, startedAt);
+    if (!existsSync(file)) return isUnrecorded ? [Result] : [];
+    renameSync(file, `${file}.read`);
+    return readFileSync(`${file}.read`, "utf8").split("\n").filter(Boolean);
+  }
+
+  async install(worker: string, units: readonly string[]): Promise<void> {
+    write(this.#script, guardScript);
+    for (const unit of units) {
+      const text = dropInText(worker, unit, runtimeFile(worker, "exits"));
+      if (write(join(unitDirectory, `${unit}.d`, dropInName), text)) this.#loaded.delete(unit);
+    }
+    if (units.every((unit) => this.#loaded.has(unit))) return;
+    await run("systemctl", "daemon-reload");
+    for (const unit of units) this.#loaded.add(unit);
+  }
+
+  async uninstall(worker: string): Promise<void> {
+    for (const { file } of dropIns().filter((dropIn) => dropIn.worker === worker)) {
+      rmSync(file);
+      if (readdirSync(dirname(file)).length === 0) rmdirSync(dirname(file));
+    }
+    await run("systemctl", "daemon-reload");
+    rmSync(runtimeFile(worker, "exits"), { force: true });
+  }
+
+  async startGuard(worker: string, units: readonly string[], stopTimeoutS: number): Promise<void> {
+    write(this.#script, guardScript);
+    const words = [runtimeFile(worker, "lease"), String(stopTimeoutS), ...units];
+    await run("systemd-run", ...guardArguments(worker, this.#script, words));
+  }
+
+  /** A signal needs no job, which would be held back during a shutdown. It fails if the guard has just exited. */
+  async stopGuard(worker: string): Promise<void> {
+    await runCommand("systemctl", ["kill", "--kill-who=main", `${guardName(worker)}.service`]);
+  }
+
+  /** A start that systemd refuses shows in the next `read`. */
+  async start(worker: string, units: readonly string[]): Promise<void> {
+    await runCommand("systemctl", ["reset-failed", "--", ...units]);
+    await runCommand("systemctl", ["start", "--no-block", "--", worker]);
+  }
+
+  async disable(worker: string): Promise<void> {
+    await runCommand("systemctl", ["disable", "--", worker]);
+  }
+}
+
+/** systemd removes the directory when the agent exits, which also ends the lease. */
+function runtimeFile(worker: string, kind: "lease" | "exits"): string {
+  const directory = serviceDirectory();
+  if (directory === null) throw new Error("the agent is not running as a systemd service");
+  return join(directory, `${worker}.${kind}`);
+}

@@ -1,0 +1,84 @@
+/** Workers on two agents with real heartbeats and a stand-in for systemd. */
+import type { WlbsPolicy } from "@bulkhead/core/wlbs";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { policyOf, secrets, TestCluster, type TestHost } from "../testing/cluster.ts";
+import { exitFailure } from "./unit-facts.ts";
+
+let cluster: TestCluster;
+let hosts: [TestHost, TestHost];
+
+function withUnit(unit: string): Partial<WlbsPolicy> {
+  const priorities = [1, 2].map((hostId) => ({ hostId, priority: hostId }));
+  return { workers: [{ name: "jobs", unit, failback: false, stopTimeoutS: 5, priorities }] };
+}
+
+async function deploy(change: Partial<WlbsPolicy>): Promise<void> {
+  for (const { module } of hosts) await module.apply(policyOf(change), secrets);
+  await cluster.pass(5_000);
+}
+
+const phases = () => hosts.map((host) => host.status().workers?.[0]?.phase);
+const running = () => hosts.map(({ workers }) => [...workers.running].join());
+
+beforeEach(async () => {
+  cluster = new TestCluster();
+  hosts = [await cluster.started("web-1"), await cluster.started("web-2")];
+  await cluster.pass(3_000);
+  // Debian starts such units on every host.
+  for (const { workers } of hosts) workers.running.add("a.service");
+  await deploy(withUnit("a.service"));
+});
+afterEach(() => cluster[Symbol.dispose]());
+
+test("a unit that ran everywhere runs on one host", () => {
+  expect([phases(), running()]).toEqual([
+    ["running", "standby"],
+    ["a.service", ""],
+  ]);
+});
+
+test.each([
+  ["wlbs.drain", { target: "worker:jobs" }],
+  ["wlbs.stop", {}],
+  ["wlbs.drainstop", {}],
+] as const)("after %s, the next host waits for as long as the unit takes to stop", async (verb, args) => {
+  hosts[0].workers.isSlowToStop = true;
+  expect(await hosts[0].module.command(verb, args)).toMatchObject({ code: "ok" });
+  await cluster.pass(20_000);
+  expect(phases()).toEqual(["stopping", "waiting"]);
+  hosts[0].workers.isSlowToStop = false;
+  await cluster.pass(2_000);
+  expect(running()).toEqual(["", "a.service"]);
+});
+
+test("a new unit starts only after the old one has stopped, and a removed worker leaves nothing behind", async () => {
+  hosts[0].workers.isSlowToStop = true;
+  await deploy(withUnit("b.service"));
+  expect(running()).toEqual(["a.service", ""]);
+  hosts[0].workers.isSlowToStop = false;
+  await cluster.pass(3_000);
+  expect(running()).toEqual(["b.service", ""]);
+  await deploy({});
+  expect([running(), hosts.flatMap(({ workers }) => workers.installed())]).toEqual([["", ""], []]);
+});
+
+test("a host without the unit passes the worker on", async () => {
+  hosts[0].workers.missing.add("a.service");
+  await cluster.pass(4_000);
+  expect(phases()).toEqual(["failed", "running"]);
+});
+
+test.each([true, false])(
+  "an agent that stops hands the worker over (keeps the data plane: %s)",
+  async (keepDataPlane) => {
+    await cluster.during(hosts[0].module.stop({ keepDataPlane }), 3_000);
+    expect(running()).toEqual(["", "a.service"]);
+    expect(hosts[0].workers.disabled.size).toBe(keepDataPlane ? 0 : 1);
+  },
+);
+
+test("a timeout is a clean exit only for a service with RuntimeMaxSec", () => {
+  const failure = (RuntimeMaxUSec: string) =>
+    exitFailure("a.service", "timeout killed TERM", { RuntimeMaxUSec });
+  expect(["1h", "infinity"].map(failure)).toEqual([null, "a.service failed with result timeout"]);
+});

@@ -1,0 +1,156 @@
+/** A worker never runs on two hosts at once, although its unit usually needs the whole stop timeout. */
+import { heartbeatPresets, type WlbsPolicy } from "@bulkhead/core/wlbs";
+import { expect, test } from "vitest";
+import { SimWorker } from "./sim-worker.ts";
+import { WlbsLab } from "./wlbs-lab.ts";
+
+const unit = "jobs.service";
+const target = { vip: null, port: null, worker: "jobs" };
+
+class Cluster {
+  readonly lab: WlbsLab;
+  readonly workers: SimWorker[];
+
+  constructor(seed: number, hosts: number, policy: Partial<WlbsPolicy> = {}, failback = false) {
+    const priorities = Array.from({ length: hosts }, (_, index) => ({
+      hostId: index + 1,
+      priority: index + 1,
+    }));
+    const workers = [{ name: "jobs", unit, failback, stopTimeoutS: 5, priorities }];
+    this.lab = new WlbsLab({
+      seed,
+      hosts,
+      policy: { heartbeat: heartbeatPresets.virtual, workers, ...policy },
+    });
+    this.workers = this.lab.hosts.map((host) => new SimWorker(this.lab, host, unit));
+    this.lab.bootAll();
+    this.awaitHolder();
+  }
+
+  running(): SimWorker[] {
+    const running = this.workers.filter(({ isRunning }) => isRunning);
+    if (running.length > 1) throw new Error(this.lab.report("two hosts run the worker"));
+    return running;
+  }
+
+  get holder(): SimWorker {
+    return this.running()[0]!;
+  }
+
+  /** Returns the elapsed time. */
+  awaitHolder(except?: SimWorker): number {
+    return this.lab.until(
+      () => this.running().some((each) => each !== except),
+      "a host to run the worker",
+      90_000,
+    );
+  }
+
+  run(ms: number): void {
+    const end = this.lab.clock.now() + ms;
+    this.lab.until(() => this.running().length < 2 && this.lab.clock.now() >= end, "time to pass", ms + 100);
+  }
+
+  cut({ host }: SimWorker, isCut: boolean, ways = ["in", "out"]): void {
+    for (const { node } of this.lab.hosts.filter((other) => other !== host)) {
+      if (ways.includes("out")) this.lab.network.setCut(host.node, node, isCut);
+      if (ways.includes("in")) this.lab.network.setCut(node, host.node, isCut);
+    }
+  }
+}
+
+type Fault = (worker: SimWorker, cluster: Cluster) => unknown;
+
+const planned: Record<string, Fault> = {
+  drainstop: ({ host }) => host.command("drainstop"),
+  stop: ({ host }) => host.command("stop"),
+  drain: ({ host }) => host.ruleCommand("drain", target),
+  "failing unit": (worker) => Object.assign(worker, { isUnavailable: true }),
+};
+
+const failures: Record<string, Fault> = {
+  "power loss": (worker) => worker.losePower(),
+  "killed agent": ({ host }) => host.kill(),
+  "hung agent": ({ host }) => host.freeze(),
+  "cut cable": (worker, cluster) => cluster.cut(worker, true),
+  "mute host": (worker, cluster) => cluster.cut(worker, true, ["out"]),
+};
+
+/** The others give way to a deaf host with a lower ID, so then no host runs the worker. */
+const deaf: Fault = (worker, cluster) => cluster.cut(worker, true, ["in"]);
+
+test.each(Object.entries(planned))("%s: the next host starts as soon as the unit has stopped", (_, fault) => {
+  const cluster = new Cluster(1, 3);
+  const old = cluster.holder;
+  fault(old, cluster);
+  cluster.lab.until(() => !cluster.running().includes(old), "the stop");
+  expect(cluster.awaitHolder(old)).toBeLessThan(1_000);
+});
+
+test.each(Object.entries(failures))("%s: the worker runs again within 15 s", (_, fault) => {
+  const cluster = new Cluster(2, 3);
+  const old = cluster.holder;
+  fault(old, cluster);
+  expect(cluster.awaitHolder(old)).toBeLessThan(15_000);
+  cluster.run(20_000);
+});
+
+test("a drain finishes only after the unit has stopped, and the worker doesn't move back", () => {
+  const cluster = new Cluster(3, 2);
+  const old = cluster.holder;
+  old.host.command("drainstop");
+  cluster.lab.until(() => old.host.state.intent.run === "stopped", "the drain");
+  expect(old.isRunning).toBe(false);
+  old.host.command("start");
+  cluster.run(20_000);
+  expect(cluster.holder.host.node).toBe("web-2");
+});
+
+test("the loss of another host doesn't interrupt the worker, down to the last host", () => {
+  const cluster = new Cluster(4, 3);
+  const { holder } = cluster;
+  for (const other of cluster.workers.filter((each) => each !== holder)) {
+    other.losePower();
+    expect(() => cluster.lab.until(() => !holder.isRunning, "a stop", 15_000)).toThrow("timed out");
+  }
+});
+
+test("a host that loses most others at once runs the worker only once an admin enables it", () => {
+  const cluster = new Cluster(5, 3);
+  const [first, second, last] = cluster.workers;
+  first!.losePower();
+  second!.losePower();
+  cluster.run(30_000);
+  expect(cluster.running()).toEqual([]);
+  last!.host.ruleCommand("enable", target);
+  expect(cluster.awaitHolder()).toBeLessThan(1_000);
+});
+
+const seeds = Array.from({ length: Number(process.env["WORKER_SEEDS"] ?? 12) }, (_, seed) => seed);
+
+test.each(seeds)("random faults, seed %i", (seed) => {
+  const partition = seed % 2 === 0 ? "serve" : "majority";
+  const heartbeat = seed % 3 === 0 ? heartbeatPresets.default : heartbeatPresets.virtual;
+  const cluster = new Cluster(seed, 3 + (seed % 5 === 0 ? 2 : 0), { partition, heartbeat }, seed % 4 < 2);
+  const { lab, workers } = cluster;
+  const faults = Object.entries({ ...planned, ...failures, deaf });
+  const pick = <T>(items: readonly T[]): T => items[Math.floor(lab.random.next() * items.length)]!;
+  for (let round = 0; round < 8; round += 1) {
+    const victim = lab.random.chance(0.7) ? cluster.holder : pick(workers);
+    // A second fault strikes during the handover.
+    for (const [name, fault] of lab.random.chance(0.5) ? [pick(faults)] : [pick(faults), pick(faults)]) {
+      lab.notes.push(`${lab.clock.now()} ${name} on ${victim.host.node}`);
+      fault(victim, cluster);
+      cluster.run(lab.random.next() * pick([500, 3_000, 15_000]));
+    }
+    cluster.cut(victim, false);
+    victim.isUnavailable = false;
+    if (!victim.host.alive) victim.host.boot();
+    victim.host.thaw();
+    victim.host.command("start");
+    victim.host.ruleCommand("enable", { vip: null, port: null });
+    const nodes = lab.hosts.map(({ node }) => node);
+    lab.until(() => cluster.running().length === 1 && lab.isTogether(nodes), "the recovery", 90_000);
+  }
+  expect(lab.violations).toEqual([]);
+});
