@@ -15,6 +15,7 @@ export interface HostSnapshot {
     rejectedBeats: Record<string, number>;
     drain: { openConnections: number; estimateS: number | null } | null;
     rules: { name: string; state: string; health: string; healthText: string | null; ownedCount: number }[];
+    workers?: { phase: string; failure?: { cause: string; text: string } }[];
     traffic: {
       acceptedPackets: number;
       drainedPackets: number;

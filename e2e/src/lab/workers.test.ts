@@ -37,7 +37,10 @@ async function runs(): Promise<[start: number, end: number][]> {
   return [...new Map(lines.map(([, start, end]) => [Number(start), Number(end)]))].sort(([a], [b]) => a - b);
 }
 
-describe.skipIf(!tiers.includes("back"))("a worker", () => {
+const hasSystemd =
+  tiers.includes("front") && (await inNode("client", ["test", "-d", "/run/systemd/system"])).code === 0;
+
+describe.skipIf(!hasSystemd)("a worker", () => {
   let original: string;
 
   beforeAll(async () => {
