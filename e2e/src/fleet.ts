@@ -64,7 +64,12 @@ export interface Snapshot {
   }[];
   mscs: {
     name: string;
-    protection: { isProtected: boolean; why: string[]; failedTests?: string[] };
+    protection: {
+      isProtected: boolean;
+      why: string[];
+      failedTests?: string[];
+      groups?: { name: string; isProtected: boolean }[];
+    };
     view: {
       hasQuorum: boolean;
       dc: string | null;

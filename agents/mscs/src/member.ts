@@ -17,8 +17,10 @@ import { createQuorumRestorer } from "./reconcilers/quorum.ts";
 import { createStartRetrier } from "./reconcilers/start-retries.ts";
 import { createStopWatchdog } from "./reconcilers/stop-watchdog.ts";
 import { createTrialWatcher } from "./reconcilers/trials.ts";
+import { askRedis } from "./servers/ask-redis.ts";
 import { attempt } from "./servers/attempt.ts";
 import { QueueWatch } from "./servers/queue-watch.ts";
+import { RedisWatch } from "./servers/redis-watch.ts";
 import { ServerWatch } from "./servers/server-watch.ts";
 import { bringUp, rewriteCorosync, type SetupTools } from "./setup/bring-up.ts";
 import { type ConfigureResult, checkDrift, configure, revertChanges } from "./setup/configure.ts";
@@ -38,6 +40,7 @@ export interface Member {
   readonly node: string;
   readonly tracker: Tracker;
   readonly servers: ServerWatch;
+  readonly redis: RedisWatch;
   readonly commandRunner: CommandRunner;
   readonly tools: SetupTools;
   active: ActivePolicy;
@@ -88,6 +91,7 @@ export function createMember(context: ModuleContext, tools: SetupTools, active: 
       queueWatch: new QueueWatch(context.clock),
       attempt,
     }),
+    redis: new RedisWatch({ ...context, actions: tools.runner.actions, ask: askRedis }),
     commandRunner,
     tools,
     active,
@@ -162,6 +166,7 @@ function createMemberTracker(parts: {
       // policy.
       watchStops(active ?? member().lastApplied, view);
       member().servers.follow(active ?? member().lastApplied, view);
+      member().redis.follow(active ?? member().lastApplied, view);
       await enforcePause({ node, actions: runner.actions }, view);
       // Clearing a failure may take seconds, and the tracker must keep reporting meanwhile.
       void retryStarts(active, view);

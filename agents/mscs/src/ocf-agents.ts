@@ -12,7 +12,7 @@ const shipped = fileURLToPath(
 );
 
 /** Other helpers include these, so an upgrade installs them first, beginning with the last. */
-const newHelpers = [".rest", ".symptoms", ".coreutils"];
+const newHelpers = [".quorum-lease", ".hold", ".rest", ".symptoms", ".coreutils"];
 
 /** Replaces each file atomically, because Pacemaker may be running it. */
 const script = `set -e

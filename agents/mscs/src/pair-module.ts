@@ -73,6 +73,7 @@ export function createPairModule(context: ModuleContext, overrides: PairModuleOv
     }
     member?.tracker.stop();
     member?.servers.stop();
+    member?.redis.stop();
     return createMember(context, toolsOf(runnerOf(cluster)), active);
   }
 
@@ -135,7 +136,11 @@ export function createPairModule(context: ModuleContext, overrides: PairModuleOv
       const tracked = member.tracker.status();
       return {
         service: "mscs",
-        mscs: { ...tracked, view: member.servers.describe(tracked.view), ...readiness.status() },
+        mscs: {
+          ...tracked,
+          view: member.redis.describe(member.servers.describe(tracked.view)),
+          ...readiness.status(),
+        },
       };
     },
 
@@ -158,6 +163,7 @@ export function createPairModule(context: ModuleContext, overrides: PairModuleOv
       readiness.stop();
       member?.tracker.stop();
       member?.servers.stop();
+      member?.redis.stop();
       const tools = member?.tools ?? toolsOf(runnerOf(""));
       if (!keepDataPlane) {
         await releaseMember(context.stateDir, tools);

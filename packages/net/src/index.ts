@@ -13,5 +13,6 @@ export * from "./multicast-socket.ts";
 export * from "./proxy.ts";
 export * from "./reachability.ts";
 export * from "./socket-request.ts";
+export * from "./text-exchange.ts";
 export * from "./text-server.ts";
 export * from "./unicast-socket.ts";

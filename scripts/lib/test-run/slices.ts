@@ -304,6 +304,11 @@ export const slices: readonly Slice[] = [
     ...replicatedLab,
     files: ["unfenced"],
   }),
+  slice("replica-groups", "Redis and an address for the replica, beside a replicated database", {
+    ...replicatedLab,
+    files: ["groups"],
+    programs: { "redis-server": "redis-server" },
+  }),
   ...halves("replica-admin", "An admin's work on a replicated pair", {
     ...replicatedLab,
     files: ["admin", "differences"],

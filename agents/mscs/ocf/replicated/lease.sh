@@ -70,9 +70,7 @@ lease() {
 time_lease() {
   remember_flag lease-timed
   read_witness
-  renewal="flush set inet $lease_table live; add element inet $lease_table live { ipv4 timeout ${lease_ms}ms, ipv6 timeout ${lease_ms}ms }"
-  renewal="$renewal; flush set arp $lease_table live"
-  renewal="$renewal; add element arp $lease_table live { request timeout ${lease_ms}ms, reply timeout ${lease_ms}ms }"
+  renewal=$(lease_renewal "$lease_table" "$lease_ms")
 }
 
 # Sets $nft_line. Its exit code is above 128 if none has arrived.
@@ -110,7 +108,7 @@ has_streaming_replica() {
 # Creating the tables takes longer, so that happens only if they are missing, for example after a firewall's reload.
 renew_lease() {
   local output_of_nft
-  if renew_in_nft_shell || nft "$renewal" 2>/dev/null || output_of_nft=$({ lease_rules; echo "$renewal"; } | nft -f - 2>&1); then
+  if renew_in_nft_shell || nft "$renewal" 2>/dev/null || output_of_nft=$({ lease_rules "$lease_table" "$leased"; echo "$renewal"; } | nft -f - 2>&1); then
     expect_renewal
     forget lease-error
   else
@@ -144,29 +142,4 @@ end_nft_shell() {
   [ -z "$nft_shell" ] || { kill -KILL "$nft_shell"; wait "$nft_shell"; }
   nft_shell=''
   exec 3>&- 4>&-
-}
-
-# The node itself still reaches its addresses. Neighbor advertisements are sent from the address, so they end too.
-lease_rules() {
-  local address version
-  cat <<END
-table inet $lease_table; delete table inet $lease_table; table arp $lease_table; delete table arp $lease_table
-table inet $lease_table {
-  set live { type nf_proto; flags timeout; }
-  chain incoming { type filter hook input priority -300; meta nfproto @live accept; iif lo accept; }
-  chain outgoing { type filter hook output priority -300; meta nfproto @live accept; oif lo accept; }
-}
-table arp $lease_table {
-  set live { typeof arp operation; flags timeout; }
-  chain outgoing { type filter hook output priority -300; arp operation @live accept; }
-}
-END
-  for address in $leased; do
-    case "$address" in
-      *:*) version=ip6 ;;
-      *) version=ip; echo "add rule arp $lease_table outgoing arp saddr ip $address drop" ;;
-    esac
-    echo "add rule inet $lease_table incoming $version daddr $address drop"
-    echo "add rule inet $lease_table outgoing $version saddr $address drop"
-  done
 }

@@ -3,7 +3,7 @@
  * node. For example, pacemakerd 2.1.5 sometimes never restarts pacemaker-based. The groups keep running meanwhile.
  */
 import { errorText } from "@bulkhead/core/fleet";
-import { type MscsPolicy, needsFencing } from "@bulkhead/core/mscs";
+import { type MscsPolicy, needsFencing, waitsForFencing } from "@bulkhead/core/mscs";
 import type { DaemonState, PacemakerRunner } from "@bulkhead/pacemaker";
 import type { Clock, Logger } from "@bulkhead/runtime";
 
@@ -42,10 +42,11 @@ export function createDaemonRestarter({
     for (const unit of ["corosync", "pacemaker"] as const) await units.start(unit);
   }
 
-  return async ({ engine, groups }, daemons) => {
+  return async ({ engine, groups, fencing }, daemons) => {
     // qdevice.ts supervises that one.
     const missing = daemons.filter(({ name, running }) => !running && name !== "corosync-qdevice");
-    const isOurs = engine === "made" && !needsFencing(groups);
+    const isUnfenced = !needsFencing(groups) || (fencing === null && !groups.every(waitsForFencing));
+    const isOurs = engine === "made" && isUnfenced;
     dueAt = isOurs && missing.length > 0 ? (dueAt ?? clock.monotonicMs() + graceMs) : null;
     if (dueAt === null || clock.monotonicMs() < dueAt) return;
     dueAt = clock.monotonicMs() + retryMs;

@@ -6,9 +6,9 @@
 import {
   type CibModel,
   compileCib,
+  hasWitnessTerm,
   type MscsPolicy,
   pairTimeLimits,
-  waitsForFencing,
 } from "@bulkhead/core/mscs";
 import {
   corosyncConf,
@@ -154,7 +154,7 @@ async function writeFiles(
   }
   const place = { directory: paths.qdeviceKeys, nickname: "Cluster Cert" } as const;
   const keys = policy.witness !== null && (await installKeys(place, secrets));
-  if (!policy.groups.every(waitsForFencing)) await writeTermKeys(paths, secrets);
+  if (policy.groups.some(hasWitnessTerm)) await writeTermKeys(paths, secrets);
   const before = (await readOrNull(paths.corosyncConf))?.toString("utf8") ?? "";
   await tools.corosyncConf.write({ policy, evicted }, isKeyNew);
   return { device: keys || deviceSettings(before) !== deviceSettings(corosyncConf(policy)) };

@@ -3,6 +3,7 @@
 import type { FleetSnapshot } from "@bulkhead/api";
 import {
   type Condition,
+  groupProtection,
   type MscsCluster,
   notProtected,
   type WlbsCluster,
@@ -54,7 +55,6 @@ const survivalLabels = {
 
 /** Whether the service survives the failure of a machine. */
 export function survival({ mscs, problems }: FleetSnapshot, service: Service): Omit<Condition, "why"> {
-  return survivalLabels[
-    survivalOf(service, problems, mscs.find(({ name }) => name === service.cluster)?.protection)
-  ];
+  const pair = mscs.find(({ name }) => name === service.cluster);
+  return survivalLabels[survivalOf(service, problems, pair && groupProtection(pair, service.name))];
 }

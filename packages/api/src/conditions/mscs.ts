@@ -1,7 +1,7 @@
 /** Status labels for the nodes and resources of a pair. If Pacemaker is not responding, every state is unknown. */
 
 import { outputText, serviceId, withPeriod } from "@bulkhead/core/fleet";
-import type { InstanceView, NodeState, ResourceState } from "@bulkhead/core/mscs";
+import type { GroupProtection, InstanceView, NodeState, ResourceState } from "@bulkhead/core/mscs";
 import { needsFencing } from "@bulkhead/core/mscs/fencing-needs";
 import { instanceMessages, isLagging, lagText, outageOf } from "@bulkhead/core/mscs/instances";
 import { missingPrimary } from "@bulkhead/core/mscs/takeover";
@@ -24,6 +24,17 @@ export function notProtected(cluster: MscsCluster): string[] {
   const isKnown = cluster.view !== null && cluster.view.engineBlind === null;
   const { isProtected, isUnknown, why } = cluster.protection;
   return isKnown && !isProtected && !isUnknown ? why.map(withPeriod) : [];
+}
+
+/** The pair's own verdict applies if it has none for the group. */
+export function groupProtection({ protection }: MscsCluster, group: string): Omit<GroupProtection, "name"> {
+  return protection.groups?.find(({ name }) => name === group) ?? protection;
+}
+
+/** The groups that are protected although their pair is not. */
+export function stillProtected({ protection }: MscsCluster): string[] {
+  const { isProtected, groups = [] } = protection;
+  return isProtected ? [] : groups.filter((group) => group.isProtected).map(({ name }) => name);
 }
 
 const nodeConditions: Record<NodeState, Condition> = {

@@ -1,8 +1,14 @@
 /** Finds fencing and failovers that no drill has proven. */
 
 import { fixTo, fixWith } from "../fixes/fix.ts";
-import { defineMessages } from "../fleet/index.ts";
-import { fencingSummary, lacksFencing, type MscsPolicy, needsFencing } from "../mscs/index.ts";
+import { defineMessages, formatList } from "../fleet/index.ts";
+import {
+  fencingSummary,
+  groupsBehindFencing,
+  lacksFencing,
+  type MscsPolicy,
+  needsFencing,
+} from "../mscs/index.ts";
 import type { Service } from "../services/index.ts";
 import { createRisk } from "./create.ts";
 import type { Member } from "./member.ts";
@@ -37,8 +43,9 @@ function evidenceText(doubt: Doubt): string {
 const say = defineMessages({
   "fencing-unproven": (node: string, { cluster, groups, fencing }: MscsPolicy, doubt: Doubt) => {
     const drill = { kind: "drill", target: cluster } as const;
+    const waiting = groupsBehindFencing(groups);
     const effect = needsFencing(groups)
-      ? `nothing takes over from ${node}`
+      ? `nothing takes over ${waiting.length < groups.length ? `${formatList(waiting)} ` : ""}from ${node}`
       : `${node} is not reset when it hangs`;
     return {
       message: `Fencing of ${node} ${doubtTexts[doubt.key]}. If it does not work, ${effect}.`,

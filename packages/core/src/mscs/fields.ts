@@ -140,6 +140,14 @@ export const groupFields = [
     later: "gateways of groups",
   },
   {
+    name: "waitForFencing",
+    title: "Wait for fencing",
+    help: "Turn this off only if the group has no data that must survive, such as a cache or an address. It then fails over without fencing, and may briefly run on both nodes. The pair needs a witness. Changing it restarts nothing.",
+    kind: "flag",
+    ...defaultsTo(true),
+    later: "groups that do not wait for fencing",
+  },
+  {
     name: "persistentState",
     title: "Persistent state",
     help: "A group that was taken offline stays offline when the pair restarts. If disabled, it comes back online.",

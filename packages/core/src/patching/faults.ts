@@ -1,6 +1,7 @@
 /** What is wrong with the fleet's services and pairs, in a form that can be compared with an earlier moment. */
 
-import type { Message } from "../fleet/index.ts";
+import { type Message, serviceId } from "../fleet/index.ts";
+import { replicaAddresses } from "../mscs/index.ts";
 import { isServed, type Service } from "../services/index.ts";
 import { type Machine, type PairState, type PatchFleet, servicesOf } from "./fleet.ts";
 import { say } from "./messages.ts";
@@ -17,7 +18,8 @@ export interface Fault {
 
 /** Omits the results of commands, and the absence of machines that a job has taken. */
 export function faultsOf({ services, pairs, taken }: PatchFleet): Fault[] {
-  const established = services.filter(({ isNew }) => !isNew);
+  const idle = replicaAddressIds(pairs.filter(({ nodes }) => nodes.some(({ name }) => taken.has(name))));
+  const established = services.filter(({ id, isNew }) => !isNew && !idle.includes(id));
   return [
     ...established.flatMap(serviceFaults),
     ...established.flatMap((service) => nodeFaults(service, taken)),
@@ -27,8 +29,15 @@ export function faultsOf({ services, pairs, taken }: PatchFleet): Fault[] {
 
 /** What "before" means for the work on this machine. */
 export function baselineOf(fleet: PatchFleet, machine: Machine): Pick<Progress, "known" | "served"> {
-  const served = servicesOf(fleet, machine).filter(isServed);
+  const idle = replicaAddressIds(fleet.pairs);
+  const served = servicesOf(fleet, machine).filter(
+    (service) => isServed(service) && !idle.includes(service.id),
+  );
   return { known: faultsOf(fleet).map(({ key }) => key), served: served.map(({ id }) => id) };
+}
+
+function replicaAddressIds(pairs: readonly PairState[]): string[] {
+  return pairs.flatMap((pair) => replicaAddresses(pair).map((group) => serviceId(pair.name, group)));
 }
 
 /** A state includes the faults of all milder ones, so that a recovery never looks like a new fault. */

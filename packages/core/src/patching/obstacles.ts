@@ -12,7 +12,7 @@ import {
   serviceId,
   withPeriod,
 } from "../fleet/index.ts";
-import { groupsNeedingTwoNodes, possibleOwnersOf, postgresResources } from "../mscs/index.ts";
+import { groupsStoppedByDrain, possibleOwnersOf, postgresResources } from "../mscs/index.ts";
 import { type Service, serviceSentence } from "../services/index.ts";
 import { groupsOn, type Machine, type PairState, type PatchFleet, pairsOf, servicesOf } from "./fleet.ts";
 import { keepalivedObstacle } from "./keepalived.ts";
@@ -253,7 +253,7 @@ function pairObstacle(fleet: PatchFleet, machine: Machine, pair: PairState): Obs
     (group) => running.includes(group.name) && possibleOwnersOf(group, others).length === 0,
   );
   if (tied) return say("group-tied", pair.name, tied.name, name);
-  const [apart] = groupsNeedingTwoNodes(pair, pair.view);
+  const [apart] = groupsStoppedByDrain(pair, pair.view);
   if (apart !== undefined) return say("group-apart", pair.name, apart);
   const moving = servicesOf(fleet, machine).find(({ cause }) => cause === "transition");
   return moving ? say("group-moving", moving) : null;

@@ -14,6 +14,7 @@ import {
 } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
 import { reindexText } from "../mscs/index.ts";
+import { replicaAddresses } from "../mscs/resources/replica-address.ts";
 import { canDrain, groupsOn, lossesOf, type Machine, type PatchFleet, pairsOf } from "./fleet.ts";
 import { keepalivedEffect } from "./keepalived.ts";
 import { disruptionOf, refuseTaking } from "./obstacles.ts";
@@ -123,6 +124,8 @@ const say = defineMessages({
     `No group moves, but ${pairs.length > 1 ? `the pairs ${formatList(pairs)} are` : "the pair is"} not protected meanwhile.`,
   "groups-move": (pair: string, groups: string[], peer: string) =>
     `${serviceList(pair, groups)} ${groups.length > 1 ? "move" : "moves"} to ${peer}: open connections close, and new ones wait.`,
+  "replica-offline": (pair: string, groups: string[]) =>
+    `${serviceList(pair, groups)} ${groups.length > 1 ? "are" : "is"} offline until the replica is back.`,
   pooled: (services: string[]) =>
     `The clients of ${formatList(services)} stay connected to PgBouncer, unless it is in session mode.`,
   unprotected: () => "The pair is not protected meanwhile.",
@@ -234,19 +237,23 @@ function plannedMachines(fleet: PatchFleet, order: Machine[], settings: PatchSet
 function effectOf(
   fleet: PatchFleet,
   machine: Machine,
-  { groups, settings }: { groups: string[]; settings: PatchSettings },
+  { groups: running, settings }: { groups: string[]; settings: PatchSettings },
 ): Message {
   const { name, role, standing, clusters } = machine;
   if (role === null) return say("unassigned");
   if (canDrain(machine) && ["out", "suspended", "draining"].includes(standing)) return say("already-out");
   if (role === "wlbs") return say("host-drains", settings.drainTimeoutS);
-  if (role === "witness" || groups.length === 0) return say("nothing-moves", clusters);
   const [pair] = pairsOf(fleet, machine);
+  const idle = pair && role === "mscs" ? replicaAddresses(pair) : [];
+  const offline = idle.length > 0 && say("replica-offline", clusters.join(), idle);
+  const groups = running.filter((group) => !idle.includes(group));
+  if (role === "witness" || groups.length === 0) return paragraph(say("nothing-moves", clusters), offline);
   const peer = pair?.nodes.find((node) => node.name !== name)?.name ?? "";
   const pooled = new Set(groups.flatMap((group) => fleet.pooledUsers?.(`${clusters[0]}/${group}`) ?? []));
   return paragraph(
     say("groups-move", clusters.join(), groups, peer),
     pooled.size > 0 && say("pooled", [...pooled]),
+    offline,
     say("unprotected"),
     ...lossesOf(fleet, machine, { groups }),
     pair?.protection.awaitsUpgrade === name && say("reindex", peer),

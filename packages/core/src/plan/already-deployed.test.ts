@@ -13,9 +13,9 @@ import { sampleIntent } from "./testing/sample.ts";
 const scsi = ["fence_lab", "fence_scsi"] as const;
 
 describe.each([
-  ["B-fencing", scsi],
-  ["R25", ["10.77.0.50", "10.77.0.255"]],
-] as const)("a setting that was deployed before %s refused it", (rule, setting) => {
+  ["B-fencing", scsi, ["warn B-unprotected"]],
+  ["R25", ["10.77.0.50", "10.77.0.255"], []],
+] as const)("a setting that was deployed before %s refused it", (rule, setting, effects) => {
   const [deployed, intent] = [edited(deployedPlan(), setting), edited(sampleIntent(), setting)];
 
   it("is a warning, whichever cluster changes", () => {
@@ -29,7 +29,10 @@ describe.each([
   });
 
   it("comes back in a rollback, but not as a new setting", () => {
-    expect(verdicts(replan(deployedPlan(), intent, { earlier: deployed.intent }))).toEqual([`warn ${rule}`]);
+    expect(verdicts(replan(deployedPlan(), intent, { earlier: deployed.intent }))).toEqual([
+      `warn ${rule}`,
+      ...effects,
+    ]);
     expect(verdicts(replan(deployedPlan(), intent))).toEqual([`error ${rule}`]);
   });
 });

@@ -28,6 +28,7 @@ import { checkPairRenames } from "./checks/pair-renames.ts";
 import { checkPolicySizes } from "./checks/policy-size.ts";
 import { checkPostgresClashes } from "./checks/postgres-clashes.ts";
 import { checkProtected } from "./checks/protected.ts";
+import { checkLostProtection } from "./checks/protection-checks.ts";
 import { checkMasks } from "./checks/secret-checks.ts";
 import { checkAffectedUsers } from "./checks/service-checks.ts";
 import { checkSizes } from "./checks/sizes.ts";
@@ -151,6 +152,7 @@ function buildPlan(input: PlanInput, keys: readonly ClusterKey[], warnings: read
     ...checkClusterWideChanges(before, policies),
     ...checkPolicySizes(before, compiled),
     ...checkRenumbering(before, policies, inventory),
+    ...checkLostProtection(before, policies, inventory),
     ...checkTrials(before, policies, inventory),
     ...checkPairRenames(deployed, intent),
     ...checkBackupKeys(before, policies),

@@ -10,10 +10,10 @@ import {
 } from "../fleet/index.ts";
 import {
   groupFields,
+  hasWitnessTerm,
   type MscsPolicy,
   orderByDependency,
   pairFields,
-  waitsForFencing,
 } from "../mscs/index.ts";
 import type { WlbsPolicy } from "../wlbs/index.ts";
 import { withPinnedSecrets } from "./checks/secret-checks.ts";
@@ -50,7 +50,7 @@ export function compilePolicies(
     for (const node of mscs.nodes) policies.set(node, { service: "mscs", mscs: policy, wall: back });
     if (policy.witness === null) continue;
     const { node, address } = policy.witness;
-    const terms = policy.groups.every(waitsForFencing) ? {} : { needsTerms: true as const };
+    const terms = policy.groups.some(hasWitnessTerm) ? { needsTerms: true as const } : {};
     const witness = withPair(policies.get(node), { cluster, address, ...terms });
     policies.set(node, { service: "witness", witness, wall: back });
   }

@@ -64,6 +64,8 @@ export interface Inventory {
   nodes: InventoryNode[];
   /** The WLBS clusters that are converging right now. If absent, R32 is not checked. */
   converging?: string[];
+  /** The pairs with a fence device that has failed its last check. */
+  brokenFencing?: string[];
   /** The ID of the secret version that each cluster uses. Never contains secret values. */
   secrets?: { cluster: string; id: string }[];
   /** The addresses in the deployed plan, added by the planner. Absent if nothing is deployed. */

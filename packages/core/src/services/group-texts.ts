@@ -82,6 +82,12 @@ export const say = defineMessages({
     explain(failureText(group.failed) || "a resource has failed", clearFix(group)),
   paused: (cluster: string, node: string) =>
     explain("both nodes are paused", fixTo("start it", { kind: "node", verb: "resume", cluster, node })),
+  "replica-stopped": (resource: string, node: string) =>
+    explain(`the replica of ${resource} on ${node} is not running`),
+  "replica-outdated": (resource: string, node: string) =>
+    explain(
+      `the replica of ${resource} on ${node} is not connected to its primary, so clients may read old data`,
+    ),
   "needed-down": (name: string) =>
     explain(
       `it needs ${name}, which is down`,

@@ -5,8 +5,16 @@ import { missingPrimary } from "../mscs/checks/takeover.ts";
 import { prerequisiteGroups } from "../mscs/commands/group-links.ts";
 import { hasReplicatedDatabase, waitsForFencing } from "../mscs/fencing/needs.ts";
 import type { FailoverCause, FailoverRecord } from "../mscs/history/failovers.ts";
-import { followersOf, isOutOfConnections, outageOf, placeOf, servingNodes } from "../mscs/live/instances.ts";
+import {
+  followersOf,
+  instanceOn,
+  isOutOfConnections,
+  outageOf,
+  placeOf,
+  servingNodes,
+} from "../mscs/live/instances.ts";
 import type { ClusterView, GroupView } from "../mscs/live/view.ts";
+import { replicaBehind } from "../mscs/resources/replica-address.ts";
 import { supportTypes } from "../mscs/resources/types.ts";
 import { pairTimeLimits } from "../mscs/time-limits.ts";
 import type { MscsGroup, MscsPolicy } from "../mscs/types.ts";
@@ -173,13 +181,28 @@ function isPrimaryUnheard({ group, seen, evidence }: Facts): boolean {
   return isUnheard && hasReplicatedDatabase(group);
 }
 
+/** The address for a replica is worth only as much as that replica. Null if it runs and follows its primary. */
+function replicaStatus({ policy, group, seen, view, evidence }: Facts): Status | null {
+  const source = replicaBehind(policy, group)?.name;
+  const resource = view.groups
+    .find(({ name }) => name === source)
+    ?.resources.find(({ runs }) => runs === "replicated");
+  const replica = resource && instanceOn(resource, seen.owner);
+  if (!resource || !replica) return null;
+  const isPlanned = evidence.isOperationRunning || resource.isOrderedOffline;
+  if (replica.state !== "online" || replica.replication === "copying")
+    return { ...down("dependency", say("replica-stopped", resource.name, replica.node)), isPlanned };
+  if (replica.replication !== "disconnected") return null;
+  return { ...partlyDown("dependency", say("replica-outdated", resource.name, replica.node)), isPlanned };
+}
+
 function servingStatus(facts: Facts): Status {
   const { pair, group, seen, nodes } = facts;
   const serving = ownersOf(nodes);
   if (isPrimaryUnheard(facts) || (serving.length > 0 && serving.every(({ health }) => health === "silent")))
     return unknown("no-report", say("owner-silent", seen));
   if (placeOf(seen) === null && seen.resources.length > 0) return down("unassigned", say("scattered", pair));
-  const sick = serversStatus(group, seen);
+  const sick = serversStatus(group, seen) ?? replicaStatus(facts);
   if (sick) return sick;
   const full = established(seen).find(isOutOfConnections);
   if (full) return partlyDown("no-connections", say("no-connections", seen, full.name));

@@ -10,6 +10,7 @@ import {
   placeOf,
   roleText,
   serviceCondition,
+  stillProtected,
 } from "@bulkhead/api/conditions";
 import { outputText, shellWord } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
@@ -34,11 +35,13 @@ export function groupsText(pair: MscsSnapshot, fleet: FleetSnapshot): string {
 export function showText(pair: MscsSnapshot, fleet: FleetSnapshot): string {
   const { at } = fleet;
   const { protection, view, drift, acts: operations, failovers } = pair;
+  const others = stillProtected(pair);
   const head = isForPeople(fleet)
     ? [
         ...terminalHead(pair, fleet),
         "",
         protectionText(pair),
+        ...(others.length > 0 ? [`  Still protected: ${others.join(", ")}`] : []),
         ...protection.why
           .filter((line) => !pair.causes.some(({ text, cure }) => `${text} ${cure}`.includes(line)))
           .map((line) => `  ${line}`),
@@ -47,6 +50,7 @@ export function showText(pair: MscsSnapshot, fleet: FleetSnapshot): string {
         ...headLines(pair, fleet),
         protectionText(pair),
         ...protection.why.map((line) => `  ${line}`),
+        ...(others.length > 0 ? [`still protected: ${others.join(", ")}`] : []),
         ...problemLines(pair, [...stateLines(pair.name, fleet), ...protection.why]),
       ];
   return [

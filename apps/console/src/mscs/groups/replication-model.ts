@@ -1,5 +1,5 @@
 /** The primary, replica, lag and readiness of a replicated database, worded from what core has derived. */
-import { type GroupView, type MscsCluster } from "@bulkhead/api/conditions";
+import { type GroupView, groupProtection, type MscsCluster } from "@bulkhead/api/conditions";
 import { type InstanceView, lagText, possibleOwnersOf, takeoverObstacle } from "@bulkhead/core/mscs";
 import type { StateRole } from "@bulkhead/ui/state.tsx";
 import { groupPolicy } from "./start-order.ts";
@@ -72,7 +72,7 @@ function readinessOf(cluster: MscsCluster, group: GroupView, node: string): Read
   const policy = groupPolicy(cluster, group.name);
   if (policy && !possibleOwnersOf(policy, [node]).includes(node))
     return notReady(`The group's possible owners exclude ${node}`);
-  const { isProtected, isUnknown, why } = cluster.protection;
+  const { isProtected, isUnknown, why } = groupProtection(cluster, group.name);
   if (isProtected) return { role: "ok", word: `${node} is ready`, why: null };
   const reason = why[0] === undefined ? null : `${why[0]}.`;
   return isUnknown

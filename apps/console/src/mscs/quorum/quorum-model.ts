@@ -1,7 +1,7 @@
 /** Status text for votes, the witness and fencing. */
 
 import type { Condition } from "@bulkhead/api/conditions";
-import { type MscsCluster, votes } from "@bulkhead/api/conditions";
+import { type MscsCluster, stillProtected, votes } from "@bulkhead/api/conditions";
 import type { ClusterView } from "@bulkhead/core/mscs";
 import type { StateRole } from "@bulkhead/ui/state.tsx";
 
@@ -39,6 +39,8 @@ export function protectionText(cluster: MscsCluster): { role: StateRole; text: s
   if (view === null || view.engineBlind !== null)
     return { role: "unknown", text: "Cannot determine whether the pair would survive a failure" };
   if (protection.isUnknown) return { role: "unknown", text: `Protection is unknown. ${protection.why[0]}` };
+  const others = stillProtected(cluster);
+  if (others.length > 0) return { role: "bad", text: `Not protected, except for ${others.join(", ")}` };
   return protection.isProtected
     ? { role: "ok", text: "Protected: the pair can survive the loss of one node or the witness" }
     : { role: "bad", text: "Not protected" };

@@ -55,6 +55,9 @@ const planCodes = {
     "Warning: every fence device loses power with its node, and there is no [second level](../guides/fencing.md#fallbacks).",
   "B-protection":
     "A pair with shared or replicated data has a witness and fencing (a warning if it is adopted).",
+  "B-unfenced-group":
+    "A group that [doesn't wait for fencing](../guides/fencing.md#groups-that-need-no-fencing) has no disk or database, is not tied to a group that waits, and belongs to a pair that Bulkhead has set up with a witness.",
+  "B-unprotected": "Warning: the plan ends the protection of a group or a pair.",
   "B-card":
     "The interface of a group address exists on both nodes, or can be picked by subnet (a warning if the address is already deployed on that interface).",
   "B-limit": "A pair has at most 62 groups with 40 resources each, and a policy is at most 524 kB.",

@@ -72,6 +72,8 @@ export interface FoundGap {
   /** The node that is not ready, and for which group. */
   node?: string;
   group?: string | undefined;
+  /** The only groups that a gap of the whole pair puts at risk. */
+  only?: readonly string[];
   /** What that node certainly cannot do. What-if then predicts no takeover. */
   prevents?: "start" | "fencing";
   /** The values that tell it from the other gaps of that row. */

@@ -1,12 +1,13 @@
 /** Checks that each node of a pair can be fenced, and that no group waits longer for that than it must. */
 
 import { fixWith } from "../../fixes/fix.ts";
-import { defineMessages, type Message, termPort } from "../../fleet/index.ts";
+import { defineMessages, formatList, type Message, termPort } from "../../fleet/index.ts";
 import { isReportedOff } from "../../released/fence-devices.ts";
 import { gapKeys } from "../../released/gap-keys.ts";
 import { attemptParameter, limitedAttempts } from "../fencing/attempts.ts";
 import { fenceDevicesOf, fenceOrder, fencingSummary, watchdogId } from "../fencing/devices.ts";
-import { needsFencing, usesWitnessTerm } from "../fencing/needs.ts";
+import { groupObstacles, groupsBehindFencing } from "../fencing/group-obstacles.ts";
+import { needsFencing, usesWitnessTerm, waitsForFencing } from "../fencing/needs.ts";
 import { termObstacles } from "../fencing/term-obstacles.ts";
 import { watchdogOf } from "../fencing/watchdog.ts";
 import type { ClusterView } from "../live/view.ts";
@@ -65,6 +66,14 @@ const say = defineMessages({
     cause: "There is no fencing: if the nodes lose contact with each other, both may run the same group",
     fix: "Set up fencing for the pair",
   }),
+  "no-fencing-for": (groups: string[], canSkip: boolean) => ({
+    cause: `There is no fencing for ${formatList(groups)}, which may run on both nodes if they lose contact. The other groups need no fencing`,
+    fix: `Set up fencing for the pair${canSkip ? `, or set waitForFencing: false for ${formatList(groups)} if no data there must survive` : ""}`,
+  }),
+  "only-for": (gap: FoundGap, groups: string[]) => {
+    const { cause, fix, repair } = renderGap(gap);
+    return { cause: `${cause}. This affects only ${formatList(groups)}`, fix, repair };
+  },
   "needs-unfencing": (agent: string) => ({
     cause: `Fencing cannot isolate a node: ${unfencingText(agent)}`,
     fix: powerFencingFix,
@@ -142,9 +151,20 @@ const say = defineMessages({
 });
 
 /** If no group waits for fencing, the pair needs none, and a broken device only fails to reset a lost node. */
-function weighed({ groups, fencing }: MscsPolicy, gaps: FoundGap[]): FoundGap[] {
-  if (needsFencing(groups)) return gaps;
-  return fencing === null ? [] : gaps.map((gap) => ({ ...gap, level: "warning" }));
+function weighed(policy: MscsPolicy, gaps: FoundGap[]): FoundGap[] {
+  const { groups, fencing } = policy;
+  if (!needsFencing(groups)) return fencing === null ? [] : gaps.map((gap) => ({ ...gap, level: "warning" }));
+  return gaps.map((gap) => scoped(policy, gap));
+}
+
+/** Limits a gap in fencing to the groups that rely on fencing. Without any fencing, Pacemaker lets no group wait for another's. */
+function scoped({ groups, fencing, witness }: MscsPolicy, gap: FoundGap): FoundGap {
+  const waiting = groups.filter(waitsForFencing);
+  const only = fencing === null ? waiting.map(({ name }) => name) : groupsBehindFencing(groups);
+  if (only.length === groups.length || gap.level === "warning") return gap;
+  if (fencing !== null) return { ...gap, only, text: say("only-for", gap, only) };
+  const canSkip = witness !== null && waiting.every((group) => groupObstacles(group, []).length === 0);
+  return { ...gap, only, text: say("no-fencing-for", only, canSkip) };
 }
 
 function unusableFencing(policy: MscsPolicy): FoundGap[] {
@@ -186,11 +206,13 @@ function deviceGaps({ device, working, why }: DeviceView, substitute: string | u
 }
 
 function failedFenceTests({ policy, failedTests = [] }: LivePair): FoundGap[] {
-  return failedTests.map(({ node, failure }) => ({
-    key: `fence-test ${node}`,
-    text: say("test-failed", node, failure),
-    ...(needsFencing(policy.groups) ? { level: "fault", isFailedTest: true } : { level: "warning" }),
-  }));
+  return failedTests.map(({ node, failure }) =>
+    scoped(policy, {
+      key: `fence-test ${node}`,
+      text: say("test-failed", node, failure),
+      ...(needsFencing(policy.groups) ? { level: "fault", isFailedTest: true } : { level: "warning" }),
+    }),
+  );
 }
 
 function hasDevices(policy: MscsPolicy): Outcome {

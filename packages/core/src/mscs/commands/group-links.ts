@@ -1,5 +1,6 @@
 /** Which other groups a command affects, because of the dependencies and placement between groups. */
 import type { ClusterView } from "../live/view.ts";
+import { replicaAddresses } from "../resources/replica-address.ts";
 import type { MscsGroup } from "../types.ts";
 import { groupViewOf } from "./objects.ts";
 
@@ -92,4 +93,13 @@ export function groupsNeedingTwoNodes(pair: Pair, view: ClusterView | null): str
     view?.groups.some((group) => group.name === name && group.owner !== null) === true;
   const apart = pair.groups.filter(({ name, apartFrom }) => isRunning(name) && apartFrom?.some(isRunning));
   return [...new Set(apart.flatMap(({ name }) => [name, ...dependentGroups(pair, name)]))].filter(isRunning);
+}
+
+/** Those among them that need the admin's consent. Every drain stops the replica, so its address needs none. */
+export function groupsStoppedByDrain(
+  pair: { groups: readonly MscsGroup[] },
+  view: ClusterView | null,
+): string[] {
+  const expected = replicaAddresses(pair);
+  return groupsNeedingTwoNodes(pair, view).filter((name) => !expected.includes(name));
 }

@@ -3,7 +3,7 @@ import { defineMessages, type Message, serviceList } from "../../fleet/index.ts"
 import { servingNodes } from "../live/instances.ts";
 import type { CommandContext, CommandRefusal, ConsequenceContext, RulesByVerb } from "./context.ts";
 import { forcedQuorumText, forcesQuorum, isOutvoted } from "./forced-quorum.ts";
-import { groupsNeedingTwoNodes } from "./group-links.ts";
+import { groupsStoppedByDrain } from "./group-links.ts";
 import { nodeStateOf, nodeViewOf, peerOf } from "./objects.ts";
 import { checkLastCopy, checkStrictDrain } from "./takeover-guard.ts";
 
@@ -103,6 +103,6 @@ function pauseConsequence(context: ConsequenceContext): Message | null {
   const own = view.groups.filter((group) => servingNodes(group).join() === node).map(({ name }) => name);
   if (own.length > 0 && nodeStateOf(view, peerOf(policy, node)) !== "up")
     return say("nowhere-to-go", context, view.cluster, own);
-  const apart = groupsNeedingTwoNodes(policy, view);
+  const apart = groupsStoppedByDrain(policy, view);
   return apart.length > 0 ? say("needs-two-nodes", policy.cluster, apart) : null;
 }

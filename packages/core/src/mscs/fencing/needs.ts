@@ -1,8 +1,9 @@
-/** Which groups wait for fencing before a takeover, and which let the witness decide (docs/internals/decisions/0024). */
+/** Which groups wait for fencing before a takeover, and which need only the witness (docs/internals/decisions/0024). */
 import type { MscsPolicy, MscsResource } from "../types.ts";
 
 interface Group {
   resources: readonly MscsResource[];
+  waitForFencing?: boolean | undefined;
 }
 
 export function usesWitnessTerm(resource: MscsResource): boolean {
@@ -15,8 +16,12 @@ export function hasReplicatedDatabase({ resources }: Group): boolean {
 }
 
 /** The planner allows only addresses beside such a database. */
-export function waitsForFencing({ resources }: Group): boolean {
-  return !resources.some(usesWitnessTerm);
+export function hasWitnessTerm({ resources }: Group): boolean {
+  return resources.some(usesWitnessTerm);
+}
+
+export function waitsForFencing(group: Group): boolean {
+  return group.waitForFencing !== false && !hasWitnessTerm(group);
 }
 
 /** A pair without groups needs fencing for those that it will get. */

@@ -1,6 +1,7 @@
 /** Determines whether a pair would survive the loss of either node. It is protected only if there is current evidence for every check. */
 import { findObstacle, pairChecks } from "../checks/catalog.ts";
 import { type FoundGap, type Gap, gapText, type LivePair, renderGap } from "../checks/check.ts";
+import { prerequisiteGroups } from "../commands/group-links.ts";
 import type { MscsPolicy } from "../types.ts";
 import { followersOf } from "./instances.ts";
 
@@ -16,6 +17,12 @@ export interface Protection {
   failedTests?: string[];
   /** The node with the older collation library, if nothing else keeps the pair from being protected. */
   awaitsUpgrade?: string;
+  /** The verdict for each group. A group can be protected although its pair is not. */
+  groups?: GroupProtection[];
+}
+
+export interface GroupProtection extends Pick<Protection, "isProtected" | "isUnknown" | "why"> {
+  name: string;
 }
 
 export type ProtectionEvidence = Omit<LivePair, "policy" | "obstacleOf">;
@@ -35,16 +42,48 @@ export function protectionOf(gaps: readonly Gap[]): Protection {
   };
 }
 
-/** Returns the failed fence tests, the faults (or the unknowns, if there are no faults), and the warnings. */
 export function protectionGaps(policy: MscsPolicy, evidence: ProtectionEvidence): Gap[] {
+  return ranked(findGaps(policy, evidence));
+}
+
+/** Ranks the gaps for each group separately, so that one group's fault does not hide another's missing evidence. */
+export function judgeProtection(
+  policy: MscsPolicy,
+  evidence: ProtectionEvidence,
+): { gaps: Gap[]; protection: Protection } {
+  const all = findGaps(policy, evidence);
+  const groups = policy.groups.map(({ name }): GroupProtection => {
+    const own = ranked(all.filter((gap) => concernsGroup(policy, gap, name)));
+    const { isProtected, isUnknown, why } = protectionOf(own);
+    return { name, isProtected, ...(isUnknown && { isUnknown }), why };
+  });
+  const gaps = ranked(all);
+  return { gaps, protection: { ...protectionOf(gaps), groups } };
+}
+
+/** A group cannot fail over without the groups that it needs. */
+export function concernsGroup(
+  policy: MscsPolicy,
+  { only, group }: Pick<Gap, "only" | "group">,
+  name: string,
+): boolean {
+  if (only !== undefined) return only.includes(name);
+  return group === undefined || group === name || prerequisiteGroups(policy, name).includes(group);
+}
+
+function findGaps(policy: MscsPolicy, evidence: ProtectionEvidence): FoundGap[] {
   const pair: LivePair = {
     ...evidence,
     policy,
     obstacleOf: (group, node) => findObstacle({ kind: "failover", pair: policy.cluster, group, node }),
   };
-  const all = pairChecks
+  return pairChecks
     .flatMap(({ find, watch }) => [...(find?.(pair) ?? []), ...(watch?.(pair) ?? [])])
     .filter((gap) => mattersNow(gap, pair));
+}
+
+/** Returns the failed fence tests, the faults (or the unknowns, if there are no faults), and the warnings. */
+function ranked(all: readonly FoundGap[]): Gap[] {
   // Failed tests hide no unknowns, because a drill disregards them and must see the rest.
   const at = (wanted: Gap["level"]) =>
     all.filter(({ level, isFailedTest }) => level === wanted && !isFailedTest);

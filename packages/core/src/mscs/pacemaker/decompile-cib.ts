@@ -5,6 +5,7 @@
  * sequence.
  */
 
+import { hasWitnessTerm } from "../fencing/needs.ts";
 import type { GroupPriority, MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
 import {
   type CibClone,
@@ -108,13 +109,18 @@ function readResources(
         ? cloneFieldsOf(parent, type)
         : { dependsOn: dependenciesOf(model, parent, primitive).map(nameOf) };
     const resource: MscsResource = { ...common, ...placed, ...settings };
-    const hasArbiter = primitive.operations.some(({ meta }) => meta?.[arbiterMeta] === "witness");
-    if (resource.type === "replicatedPostgresql" && hasArbiter) resource.waitForFencing = false;
+    if (resource.type === "replicatedPostgresql" && hasArbiter(primitive)) resource.waitForFencing = false;
     read.resources.push(resource);
   };
   for (const clone of clones) add(clone.primitive, clone);
   if (group) for (const member of group.members) add(member, group);
+  const primitives = [...clones.map(({ primitive }) => primitive), ...(group?.members ?? [])];
+  if (primitives.some(hasArbiter) && !hasWitnessTerm(read)) read.waitForFencing = false;
   return { group: read, failed };
+}
+
+function hasArbiter({ operations }: CibPrimitive): boolean {
+  return operations.some(({ meta }) => meta?.[arbiterMeta] === "witness");
 }
 
 function emptyGroup(model: CibModel, { name, clones, group }: GroupElements, isKept: boolean): MscsGroup {

@@ -2,6 +2,8 @@
 import { defaultsTo, optional, required } from "../../fleet/index.ts";
 import { defineResourceType } from "./descriptor.ts";
 
+export const redisAgent = "ocf:heartbeat:redis";
+
 export const ocf = defineResourceType({
   type: "ocf",
   title: "Resource Agent",
@@ -47,4 +49,7 @@ export const ocf = defineResourceType({
     holdsSharedDisk: false,
   },
   summary: ({ agent }) => agent,
+  // With another configuration file, the distribution's unit may run a second server.
+  conflictingUnits: ({ agent, parameters }) =>
+    agent === redisAgent && parameters?.["config"] === undefined ? ["redis-server.service"] : [],
 });

@@ -3,11 +3,11 @@
 import { namedSecrets, renumbering } from "../../agent-features.ts";
 import { defineMessages, getOwn, type Shape, usedFeatures } from "../../fleet/index.ts";
 import {
+  hasWitnessTerm,
   linksOf,
   managedDatabases,
   pairShape,
   takeoverWithoutFencing,
-  waitsForFencing,
 } from "../../mscs/index.ts";
 import { secretsUsedBy } from "../../secrets/index.ts";
 import { clusterShape } from "../../wlbs/index.ts";
@@ -72,7 +72,7 @@ function requiredFeatures(intent: Intent): RequiredFeature[] {
     features: [...featuresUsedBy(pairShape, pair), ...secretFeatures(pair)],
   }));
   const witnesses = Object.values(intent.mscs).flatMap(({ witness, groups }) =>
-    witness === null || Object.values(groups).every(waitsForFencing)
+    witness === null || !Object.values(groups).some(hasWitnessTerm)
       ? []
       : [{ users: [witness], features: [takeoverWithoutFencing] }],
   );

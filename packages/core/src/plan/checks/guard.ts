@@ -18,6 +18,7 @@ import * as resources from "./mscs-resource-checks.ts";
 import { checkEnrolled, checkSingleCluster } from "./node-checks.ts";
 import { checkSecrets } from "./secret-checks.ts";
 import { checkOutsideChecks, checkUses } from "./service-checks.ts";
+import { checkUnfencedGroups } from "./unfenced-group-checks.ts";
 import * as wall from "./wall-checks.ts";
 import * as hosts from "./wlbs-host-checks.ts";
 import * as rules from "./wlbs-rule-checks.ts";
@@ -71,6 +72,7 @@ const checks: readonly Check[] = [
   checkGroupInterfaces,
   pairs.checkProtection,
   pairs.checkWitnessTerms,
+  checkUnfencedGroups,
   pairs.checkReplication,
   pairs.checkFencing,
   pairs.checkWatchdog,

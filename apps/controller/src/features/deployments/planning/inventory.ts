@@ -13,6 +13,7 @@ export function inventoryOf(
 ): Omit<Required<Inventory>, "inForce" | "secrets"> {
   return {
     converging: convergingClusters(fleetCache, live, now),
+    brokenFencing: pairsWithBrokenFencing(live, now),
     nodes: fleetCache.nodes.map((row) => {
       const entry = live.get(row.name);
       const reported = lastInventory(row, live);
@@ -38,6 +39,15 @@ function floatingAddresses(live: LiveFleet, entry: LiveNode | null, now: number)
   if (!live.isFresh(entry, now) || entry.status.service !== "mscs") return {};
   const { floating } = entry.status.mscs.view;
   return floating === undefined ? {} : { floating };
+}
+
+function pairsWithBrokenFencing(live: LiveFleet, now: number): string[] {
+  const pairs = live.all().flatMap((node) => {
+    if (!live.isFresh(node, now) || node.status.service !== "mscs") return [];
+    const { cluster, fencing } = node.status.mscs.view;
+    return fencing.some(({ working }) => working === false) ? [cluster] : [];
+  });
+  return [...new Set(pairs)].sort();
 }
 
 /** Clusters in which a host is converging (R32). Waiting would not help one that reports an error, and the plan may repair it. */

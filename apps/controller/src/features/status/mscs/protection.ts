@@ -1,10 +1,9 @@
 /** Collects the current evidence that core needs to decide whether a pair is protected. */
 import {
-  type Gap,
+  judgeProtection,
   type MscsPolicy,
   type NodeReadiness,
   type ProtectionEvidence,
-  protectionGaps,
 } from "@bulkhead/core/mscs";
 import type { LiveFleet } from "../../../base/reports/live-fleet.ts";
 import type { NodeReport, ReportedView } from "../../../base/reports/pair-reports.ts";
@@ -16,8 +15,11 @@ interface PairReports extends Required<Pick<ProtectionEvidence, "failedTests">> 
   now: number;
 }
 
-export function gapsOfPair(policy: MscsPolicy, { live, nodes, best, failedTests, now }: PairReports): Gap[] {
-  return protectionGaps(policy, {
+export function judgePair(
+  policy: MscsPolicy,
+  { live, nodes, best, failedTests, now }: PairReports,
+): ReturnType<typeof judgeProtection> {
+  return judgeProtection(policy, {
     view: best?.isFresh ? best.view : null,
     witnessOnline: witnessOnline(policy, live, now),
     reports: quorateReports(nodes),

@@ -6,7 +6,6 @@ import {
   type MscsPolicy,
   type PairOperation,
   type ProtectionEvidence,
-  protectionOf,
   takeoverLosses,
   watchdogId,
   withFullReasons,
@@ -22,7 +21,7 @@ import {
 } from "../../../base/reports/pair-reports.ts";
 import { maskedPolicy } from "../masked-policy.ts";
 import { pairProblems } from "./problems.ts";
-import { gapsOfPair, quorateReports } from "./protection.ts";
+import { judgePair, quorateReports } from "./protection.ts";
 
 export interface MscsViewInput extends Pick<ProtectionEvidence, "failedTests"> {
   policy: MscsPolicy;
@@ -44,7 +43,7 @@ export function mscsView({ policy, live, services, failovers, failedTests = [], 
   const { witness, fencing } = policy;
   const isWitnessOnline = witness !== null && (live.get(witness.node)?.online ?? false);
   const losses = takeoverLosses({ policy, reports: quorateReports(nodes) });
-  const gaps = gapsOfPair(policy, { live, nodes, best, failedTests, now });
+  const { gaps, protection } = judgePair(policy, { live, nodes, best, failedTests, now });
   const drift = best?.status.drift ?? [];
   const acts = operationsOf(nodes, best);
   const own = services.filter(({ cluster }) => cluster === policy.cluster);
@@ -64,7 +63,7 @@ export function mscsView({ policy, live, services, failovers, failedTests = [], 
     view: best?.view ?? null,
     viewAt: best?.at ?? null,
     viewFrom: best?.from ?? null,
-    protection: protectionOf(gaps),
+    protection,
     ...(losses.length > 0 && { losses }),
     drift,
     acts,

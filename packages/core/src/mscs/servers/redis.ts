@@ -1,0 +1,58 @@
+/** Judges the answers of a replicated Redis server. Its stock resource agent checks neither its clients' access nor its replica's link. */
+import { defineMessages, type Message } from "../../fleet/index.ts";
+import type { InstanceView } from "../live/view.ts";
+import { redisAgent } from "../resources/ocf.ts";
+import { hasPrimary, isCloned } from "../resources/runs.ts";
+import { isServer } from "../resources/types.ts";
+import type { MscsPolicy } from "../types.ts";
+import { type GroupServer, groupServers } from "./processes.ts";
+
+export interface RedisServer extends GroupServer {
+  parameters: Readonly<Record<string, string>>;
+  /** Empty if they may belong to another server of the group. */
+  addresses: string[];
+}
+
+/** What Redis has sent, or why it has sent nothing. */
+export type RedisAnswer = { reply: string } | { failure: "refused" | "timeout" | "other" };
+
+const say = defineMessages({
+  refused: (address: string) =>
+    `It refuses connections to ${address}. Add "bind * -::*" to redis.conf on both nodes, and restart the resource`,
+  protected: () =>
+    "It refuses clients in protected mode. Set requirepass and masterauth in redis.conf on both nodes, and restart the resource",
+  timeout: (address: string) => `It does not answer on ${address}. Check its log`,
+  error: (code: string) => `It answers clients with the error ${code}. Check its log`,
+});
+
+export function redisServers(policy: MscsPolicy): RedisServer[] {
+  return groupServers(policy).flatMap((server) => {
+    const { group, resource } = server;
+    if (resource.type !== "ocf" || resource.agent !== redisAgent || !hasPrimary(resource)) return [];
+    const isShared = group.resources.some((other) => isServer(other) && !isCloned(other));
+    const addresses = group.resources.flatMap((other) => (other.type === "ipAddress" ? [other.address] : []));
+    return [{ ...server, parameters: resource.parameters ?? {}, addresses: isShared ? [] : addresses }];
+  });
+}
+
+/** A field of the reply to INFO. */
+export function redisField(info: RedisAnswer, name: string): string | undefined {
+  return "reply" in info ? new RegExp(`^${name}:(\\S+)`, "m").exec(info.reply)?.[1] : undefined;
+}
+
+export function redisLink(info: RedisAnswer): NonNullable<InstanceView["replication"]> {
+  if (redisField(info, "master_link_status") === "up") return "asynchronous";
+  return redisField(info, "master_sync_in_progress") === "1" ? "copying" : "disconnected";
+}
+
+/** Errors that concern only the check's own login. */
+const loginErrors = ["NOAUTH", "NOPERM", "WRONGPASS"];
+
+/** Null unless the answer to PING shows that clients fail. A port with TLS closes the connection, which shows nothing. */
+export function redisOutage(ping: RedisAnswer, address: string): Message | null {
+  if ("failure" in ping) return ping.failure === "other" ? null : say(ping.failure, address);
+  const codes = [...ping.reply.matchAll(/^-([A-Z]+)/gm)].map(([, code = ""]) => code);
+  const code = codes.find((each) => !loginErrors.includes(each));
+  if (code === undefined || /^\+PONG/m.test(ping.reply)) return null;
+  return code === "DENIED" ? say("protected") : say("error", code);
+}
