@@ -31,6 +31,7 @@ const spellings: Record<Exclude<ObjectKind, "node">, string[]> = {
   host: ["web-2", "WEB-2", "web:web-2", "web/web-2", "web:2", "node/web-2", "10.0.0.12"],
   pairNode: ["db-2", "data:db-2", "data/db-2", "DATA/DB-2", "node/db-2", "10.0.1.12"],
   rule: ["web/http", "web:http", "http", "Web/HTTP", "10.0.0.100:80", "all:80", "80", "web port 80"],
+  worker: ["web/jobs", "web:jobs", "jobs", "Web/JOBS"],
   group: ["data/sql", "data:sql", "sql", "SQL", "10.0.1.100", "sql on data"],
   resource: ["data/sql/disk", "data:sql/disk", "data:sql:disk", "sql/disk", "disk"],
 };
@@ -38,10 +39,10 @@ const spellings: Record<Exclude<ObjectKind, "node">, string[]> = {
 /** What 0.3 accepted for each placeholder, and what the commands still send. */
 const released: Record<string, Partial<Record<ObjectKind, string>>> = {
   "cluster[:host]": { host: "web:web-2" },
-  target: { rule: "all:80" },
+  target: { rule: "all:80", worker: "worker:jobs" },
   group: { group: "sql" },
   "group/resource": { resource: "sql/disk" },
-  pair: { group: "data:sql", resource: "data:sql/disk", pairNode: "data:db-2" },
+  pair: { worker: "web:jobs", group: "data:sql", resource: "data:sql/disk", pairNode: "data:db-2" },
 };
 const full = {
   cluster: "web",
@@ -49,6 +50,7 @@ const full = {
   host: "web-2",
   pairNode: "db-2",
   rule: "web/http",
+  worker: "web/jobs",
   group: "data/sql",
   resource: "data/sql/disk",
 };
@@ -77,14 +79,15 @@ describe.each(inputs.filter(({ takes, path }) => takes && !/^(lab|audit) /.test(
   "$label",
   ({ command, input, path, takes }) => {
     const placeholder = placeholderOf(input);
-    const sample = (other: typeof input): string => {
-      const [kind] = nameInputOf(command, other)?.kinds ?? [];
+    const sample = (other: typeof input, ownKind: ObjectKind): string => {
+      // Only a worker can move to a host.
+      const [kind] = path === "move" && ownKind === "host" ? ["worker" as const] : (nameInputOf(command, other)?.kinds ?? []);
       return other.argChoices?.[0] ?? (kind && kind !== "node" ? full[kind] : "1m");
     };
-    const wordsWith = (text: string): string[] => [
+    const wordsWith = (text: string, kind: ObjectKind): string[] => [
       ...path.split(" "),
       ...command.registeredArguments.flatMap((one) =>
-        one === input ? [text] : one.required ? [sample(one)] : [],
+        one === input ? [text] : one.required ? [sample(one, kind)] : [],
       ),
       ...command.options.flatMap((one: Option) =>
         one === input || one.mandatory ? [`${one.long}=${one === input ? text : "1m"}`] : [],
@@ -101,7 +104,7 @@ describe.each(inputs.filter(({ takes, path }) => takes && !/^(lab|audit) /.test(
           : placeholder;
       const expected = released[form]?.[kind] ?? full[kind];
       for (const text of spellings[kind]) {
-        const ran = await resolved(wordsWith(text));
+        const ran = await resolved(wordsWith(text, kind));
         const value =
           "flags" in input
             ? ran.getOptionValue(input.attributeName())

@@ -28,13 +28,13 @@ const qualified = ({ kind, name, cluster }: FleetObject): string =>
 
 const machines = [...placeKinds, ...nodeKinds];
 export const everyKind: readonly ObjectKind[] = [...machines, ...serviceKinds, "resource"];
-export const restartKinds: readonly ObjectKind[] = ["cluster", "host", "rule"];
+export const restartKinds: readonly ObjectKind[] = ["cluster", "host", "rule", "worker"];
 
 const byPlaceholder = new Map<string, NameInput>(
   Object.entries({
     cluster: { kinds: ["cluster"], spell: qualified },
     "cluster[:host]": { kinds: ["cluster", "host"], spell: qualified },
-    target: { kinds: ["rule"], spell: (rule) => rule.target ?? rule.name, isLocal: true },
+    target: { kinds: ["rule", "worker"], spell: (rule) => rule.target ?? rule.name, isLocal: true },
     pair: { kinds: ["pair"], spell: qualified },
     "pair:group": { kinds: ["group"], spell: qualified },
     "pair:group/resource": { kinds: ["resource"], spell: qualified },
@@ -53,12 +53,13 @@ const exceptions: readonly [RegExp, NameInput][] = [
   [/^(doctor|drill) name$/, { kinds: [...machines, ...serviceKinds], spell: unique }],
   [/^restart name$/, { kinds: restartKinds, spell: unique }],
   [/^wlbs set-unit rule$/, { kinds: ["rule"], spell: fullName, isLocal: true, needsName: true }],
-  [/^move service$/, { kinds: ["group"], spell: qualified }],
+  [/^move service$/, { kinds: ["group", "worker"], spell: qualified }],
   [/^database \S+ service$/, { kinds: ["group"], spell: fullName }],
   [/^nodes (?!token)\S+ name$/, { kinds: nodeKinds, spell: plain }],
   [/^(silence|work)( \S+)? name$|^support-bundle cluster/, { kinds: machines, spell: plain }],
   [/ --(only|cluster) names?$/, { kinds: placeKinds, spell: plain }],
-  [/^(mscs \S+|move) --\S+ node$/, { kinds: ["pairNode"], spell: plain, isLocal: true }],
+  [/^move --to node$/, { kinds: ["pairNode", "host"], spell: plain, isLocal: true }],
+  [/^mscs \S+ --\S+ node$/, { kinds: ["pairNode"], spell: plain, isLocal: true }],
   [/^patch .*cluster/, { kinds: machines, spell: unique }],
   [/^audit \S+ --object name$/, { kinds: everyKind, spell: plain }],
 ];

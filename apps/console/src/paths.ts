@@ -34,7 +34,15 @@ export const readinessPath = (name: string | null = null): string =>
 /** The page for a WLBS cluster. */
 export const wlbsPath = (cluster: string) => `/services/wlbs?cluster=${encodeURIComponent(cluster)}`;
 /** The tabs of a WLBS cluster's page. The first is the default. */
-export type WlbsView = "hosts" | "rules" | "heartbeats" | "history" | "ask" | "counters" | "setup";
+export type WlbsView =
+  | "hosts"
+  | "rules"
+  | "workers"
+  | "heartbeats"
+  | "history"
+  | "ask"
+  | "counters"
+  | "setup";
 /** A tab of a WLBS cluster's page. `rule` selects a port rule in it. */
 export const wlbsViewPath = (cluster: string, view: WlbsView, rule: string | null = null) =>
   `${wlbsPath(cluster)}${view === "hosts" ? "" : `&view=${view}`}${rule === null ? "" : `&rule=${encodeURIComponent(rule)}`}`;
@@ -47,7 +55,7 @@ export const clusterFormPath = (cluster: string | null) =>
 /** The form for a part of a WLBS cluster. Without `name`, it creates a new one. */
 export const wlbsFormPath = (
   cluster: string,
-  what: "vip" | "host" | "remove-host" | "rule" | "weights",
+  what: "vip" | "host" | "remove-host" | "rule" | "weights" | "worker",
   name: string | null = null,
 ) => `/services/wlbs/edit?${new URLSearchParams({ what, cluster, ...(name === null ? {} : { name }) })}`;
 export const newServicePath = "/services/new";

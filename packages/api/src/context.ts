@@ -74,6 +74,13 @@ export interface Page {
   before: string | null;
 }
 
+export interface WorkerMoveRequest {
+  cluster: string;
+  worker: string;
+  /** Null for the next host by priority. */
+  to: string | null;
+}
+
 export interface WlbsCommandRequest {
   cluster: string;
   /** Null sends the command to all hosts in parallel. */
@@ -312,6 +319,11 @@ export interface ApiContext {
       actor: Actor,
       order: WlbsCommandRequest,
     ): Promise<CommandOutcome[] | { refusals: Refusal[] } | Missing>;
+    /** `ok` only once the new host reports the worker running. Refusal: B-worker-command. */
+    moveWorker(
+      actor: Actor,
+      request: WorkerMoveRequest,
+    ): Promise<CommandOutcome | { refusals: Refusal[] } | Missing>;
     warnings(order: WlbsCommandRequest): string[] | Missing;
     ask(question: WlbsQueryRequest): Promise<CommandOutcome[] | { refusals: Refusal[] } | Missing>;
     /** Refusal: B-packet (malformed). */

@@ -1,7 +1,7 @@
 /** Tracks the progress of a drain on each host and waits for it to finish. Shared by the API and the CLI. */
 
 import { setTimeout as pause } from "node:timers/promises";
-import { parseRuleTarget, rulesOf } from "@bulkhead/core/fields";
+import { parseRuleTarget, rulesOf, workersOf } from "@bulkhead/core/fields";
 import type { WlbsHostSnapshot, WlbsSnapshot } from "./snapshot.ts";
 
 const pollIntervalMs = 1_000;
@@ -12,7 +12,7 @@ const silenceLimitMs = 60_000;
 
 export interface Drain {
   nodes: readonly string[];
-  /** Port rule names, or null for the whole host. */
+  /** The names of port rules and workers, or null for the whole host. */
   rules: readonly string[] | null;
 }
 
@@ -50,18 +50,23 @@ function hostProgress({ status }: WlbsHostSnapshot): Omit<DrainProgress, "node">
 
 function rulesProgress({ status }: WlbsHostSnapshot, names: readonly string[]): Omit<DrainProgress, "node"> {
   const rows = (status?.rules ?? []).filter(({ name }) => names.includes(name));
+  const workers = (status?.workers ?? []).filter(({ name }) => names.includes(name));
   const left = rows.reduce((sum, row) => sum + row.openConnections + (row.keptClients ?? 0), 0);
   if (status?.state === "stopped" || status?.state === "suspended") return { state: "drained", left: 0 };
-  if (status?.state !== "draining" && rows.some(({ state }) => state === "enabled"))
+  if (status?.state !== "draining" && [...rows, ...workers].some(({ state }) => state === "enabled"))
     return { state: "ended", left };
-  const isHandedOver = rows.every(({ ownedCount }) => ownedCount === 0);
+  const isHandedOver =
+    rows.every(({ ownedCount }) => ownedCount === 0) &&
+    workers.every(({ phase }) => phase === "standby" || phase === "failed" || phase === "minority");
   return { state: isHandedOver && left === 0 && !status?.isCountUnknown ? "drained" : "draining", left };
 }
 
-/** Resolves a target to rule names, the same way the hosts do. */
-export function rulesForTarget(cluster: Pick<WlbsSnapshot, "rules">, target: string): string[] {
+/** Resolves a target to the names of rules and workers, the same way the hosts do. */
+export function rulesForTarget(cluster: Pick<WlbsSnapshot, "rules" | "workers">, target: string): string[] {
   const parsed = parseRuleTarget(target);
-  return parsed === null ? [] : rulesOf(cluster.rules, parsed).map(({ name }) => name);
+  return parsed === null
+    ? []
+    : [...rulesOf(cluster.rules, parsed), ...workersOf(cluster, parsed)].map(({ name }) => name);
 }
 
 interface WaitOptions {

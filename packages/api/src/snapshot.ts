@@ -27,6 +27,7 @@ import type {
   PortRule,
   Vip,
   WlbsStatus,
+  WorkerPolicy,
 } from "@bulkhead/core/wlbs";
 
 type NodeRole = "wlbs" | "mscs" | "witness";
@@ -195,6 +196,8 @@ export interface WlbsSnapshot extends ValuesOf<typeof clusterFields> {
   /** The seed of the bucket hash, needed to compute which host serves a client. */
   hashSeed: number;
   rules: WlbsRuleSnapshot[];
+  /** Absent if there are none. */
+  workers?: WorkerPolicy[];
   /** The combined state of the hosts. */
   state: "converged" | "converging" | "draining" | "suspended" | "stopped" | "unknown" | "split";
   /** Which hosts are not serving, why, and for how long; null if all are up. */

@@ -3,7 +3,7 @@ import { backupUnit, fullUnitName } from "./fleet/unit-names.ts";
 import { pairsWithTerms } from "./fleet/witness-policy.ts";
 import type { NodePolicy } from "./plan/types.ts";
 import { probesOf } from "./probes/index.ts";
-import type { WlbsPolicy } from "./wlbs/types.ts";
+import type { WlbsPolicy, WorkerPolicy } from "./wlbs/types.ts";
 
 const agentUnits = ["bulkhead-agent", "bulkhead-agent-update", "bulkhead-agent-back", "bulkhead-patch"];
 const frontUnits = ["bulkhead-drain", "bulkhead-nonlocal-bind"];
@@ -19,16 +19,29 @@ export function readableUnits(policy: NodePolicy | null): string[] {
   return [...nodeUnits(policy), ...[...daemons, ...frontUnits].map(fullUnitName)];
 }
 
-/** The only units that an operator can restart. Pacemaker restarts those of a pair. */
+/** The only units that an operator can restart, besides those of workers. Pacemaker restarts those of a pair. */
 export function serverUnits({ rules }: Pick<WlbsPolicy, "rules">): string[] {
   return [...new Set(rules.flatMap(({ unit }) => (unit ? fullUnitName(unit) : [])))];
 }
+
+type Worker = Pick<WorkerPolicy, "unit">;
+
+/** A timer writes no log of its own. */
+export const workerLogUnit = ({ unit }: Worker): string => unit.replace(/\.timer$/, ".service");
+
+/** A worker's unit and, for a timer, the service of the same name. */
+export const workerUnits = (worker: Worker): string[] => [...new Set([worker.unit, workerLogUnit(worker)])];
 
 function serviceUnits(policy: NodePolicy | null): string[] {
   if (policy?.service === "wlbs") {
     const checks = policy.wlbs.rules.flatMap(probesOf).map(({ check }) => check);
     const probed = checks.flatMap((check) => (check.kind === "unit" ? [check.name] : []));
-    return [...frontUnits, ...probed, ...serverUnits(policy.wlbs)];
+    return [
+      ...frontUnits,
+      ...probed,
+      ...serverUnits(policy.wlbs),
+      ...(policy.wlbs.workers ?? []).flatMap(workerUnits),
+    ];
   }
   if (policy?.service === "witness")
     return ["corosync-qnetd", ...(pairsWithTerms(policy.witness).length > 0 ? ["bulkhead-terms"] : [])];

@@ -1,25 +1,44 @@
-/** `bulkhead move`: `mscs move` without the tier's name. */
+/** `bulkhead move`: moves a worker, or a group as `mscs move` does. */
 import { shellWord } from "@bulkhead/core/fleet";
-import { fullName, isNode, nodeKinds, placeKinds, resolveName } from "@bulkhead/core/names";
+import { type FleetObject, fullName, isNode, nodeKinds, placeKinds, resolveName } from "@bulkhead/core/names";
 import type { Command } from "commander";
 import { Failure } from "../failure.ts";
 import { loadNames } from "../fleet-names.ts";
+import { printReport } from "../output.ts";
 import type { Session } from "../session.ts";
-import { addVerb } from "./mscs/control.ts";
+import { addVerb, type CommandOptions, runCommand } from "./mscs/control.ts";
+import { parseObject } from "./mscs/object-argument.ts";
+import { setExitCode } from "./wlbs/outcomes.ts";
 
 export function addMove(program: Command, session: Session): void {
   const move = program
     .command("move")
-    .description("move a service to the other node of its pair")
-    .argument("<service>", "a group, such as sql or data/sql")
-    .hook("preAction", ({ args: [name = ""] }) => requireGroup(session, name));
+    .description("move a group to the other node of its pair, or a worker to another host")
+    .argument("<service>", "a group, such as sql or data/sql, or a worker, such as web/jobs");
   addVerb(move, session, "move");
+  move.action(async (name: string, given: CommandOptions) => {
+    const all = await loadNames(session);
+    const [found] = resolveName(all, name, ["group", "worker"]);
+    if (found?.kind === "worker") return await moveWorker(session, found, given);
+    if (found === undefined) refuseImmovable(all, name);
+    await runCommand(session, "move", { target: parseObject(name, ["group"]), mode: null, given });
+  });
+}
+
+async function moveWorker(session: Session, worker: FleetObject, given: CommandOptions): Promise<void> {
+  if (!given.wait || given.deadline !== undefined || given.longTransactions !== undefined)
+    throw new Failure(
+      `${fullName(worker)} is a worker. --no-wait, --deadline and --long-transactions apply only to groups.`,
+      { exitCode: 2, wantsHint: false },
+    );
+  const request = { cluster: worker.cluster ?? "", worker: worker.name, to: given.to ?? null };
+  const outcome = await session.api().wlbs.moveWorker.mutate(request);
+  printReport(session.json(), outcome, ({ message }) => message);
+  setExitCode([outcome]);
 }
 
 /** Says what to run instead if the name is something that cannot move. */
-async function requireGroup(session: Session, name: string): Promise<void> {
-  const all = await loadNames(session);
-  if (resolveName(all, name, ["group"]).length > 0) return;
+function refuseImmovable(all: readonly FleetObject[], name: string): void {
   const [found] = resolveName(all, name, [...placeKinds, ...nodeKinds, "rule", "resource"]);
   if (found === undefined) return;
   const refuse = (message: string): never => {

@@ -1,4 +1,4 @@
-/** `bulkhead logs` and `bulkhead nodes logs`: prints the logs of a node or database, and optionally follows them. */
+/** `bulkhead logs` and `bulkhead nodes logs`: prints the logs of a node, worker or database, and optionally follows them. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LogQuery, NodeLogs } from "@bulkhead/api";
@@ -11,6 +11,7 @@ import { print, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
 import { terminalWidth, writeLine } from "../terminal.ts";
 import { findServerLog } from "./database/server-log.ts";
+import { findWorkerLog } from "./worker-log.ts";
 
 interface LogOptions {
   unit?: string;
@@ -27,9 +28,12 @@ export function addNodesLogs(nodes: Command, session: Session): void {
   nodes
     .command("logs")
     .description(
-      "show a database's log, or a node's: those of Bulkhead's units and of the units in the fleet file",
+      "show a worker's or database's log, or a node's: those of Bulkhead's units and of the units in the fleet file",
     )
-    .argument("<node>", "a node, or a database's service, such as sql, for the log of its PostgreSQL server")
+    .argument(
+      "<node>",
+      "a node, a worker, or a database's service, such as sql, for the log of its PostgreSQL server",
+    )
     .option("-u, --unit <unit>", 'only this unit; "bulkhead nodes show" lists them')
     .option("-n, --lines <n>", `number of lines, up to ${linesMax}`, countParser(linesMax), 200)
     .option("--since <time>", `only lines at or after this time: ${timeExamples}`, timeParser("from"))
@@ -38,7 +42,7 @@ export function addNodesLogs(nodes: Command, session: Session): void {
       nodes.createOption("-f, --follow", "keep printing new lines").default(false).conflicts("until"),
     )
     .action(async (name: string, { unit, lines, since, until, follow }: LogOptions) => {
-      const server = await findServerLog(session, name, unit);
+      const server = (await findWorkerLog(session, name, unit)) ?? (await findServerLog(session, name, unit));
       const query = {
         name,
         unit: unit ?? null,

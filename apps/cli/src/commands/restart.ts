@@ -1,6 +1,6 @@
-/** `bulkhead restart`: restarts the server behind a port rule, or a replicated database. */
+/** `bulkhead restart`: restarts the server behind a port rule, a worker or a replicated database. */
 import { formatList, shellWord } from "@bulkhead/core/fleet";
-import { type FleetObject, fullName, resolveName } from "@bulkhead/core/names";
+import { type FleetObject, fullName, isService, resolveName } from "@bulkhead/core/names";
 import type { Command } from "commander";
 import { Failure } from "../failure.ts";
 import { loadNames } from "../fleet-names.ts";
@@ -15,9 +15,9 @@ export function addRestart(program: Command, session: Session): void {
   program
     .command("restart")
     .description(
-      "restart a replicated database, or a port rule's server where it fails or on one host; exits with 1 if it still fails",
+      "restart a worker, a replicated database, or a port rule's server where it fails or on one host; exits with 1 if it still fails",
     )
-    .argument("<name>", "a database's service, a port rule, a cluster or a host")
+    .argument("<name>", "a database's service, a worker, a port rule, a cluster or a host")
     .argument("[unit]", "the systemd unit, if the port rules name several")
     .option("--yes", "restart it on the named host even if it is serving clients", false)
     .action(async (name: string, unit: string | undefined, { yes }: { yes: boolean }) => {
@@ -55,10 +55,10 @@ async function restartDatabase(
 async function onlyUnit(session: Session, object: FleetObject): Promise<string> {
   const name = fullName(object);
   const fleet: ServicesAt = await session.api().fleet.snapshot.query({ brief: true });
-  const own = (fleet.services ?? []).filter(({ id, cluster }) =>
-    object.kind === "rule" ? id === name : cluster === object.cluster,
+  const own = (fleet.services ?? []).filter(({ id, cluster, isWorker }) =>
+    isService(object) ? id === name : cluster === object.cluster && !isWorker,
   );
-  const [only, ...others] = new Set(own.flatMap(({ units = [] }) => units));
+  const [only, ...others] = new Set(own.flatMap(({ units = [] }) => units.slice(0, 1)));
   if (only === undefined)
     throw new Failure(
       `The fleet file names no unit for ${name}. To add one, run: bulkhead wlbs set-unit ${shellWord(object.cluster ?? "CLUSTER")} UNIT RULE`,

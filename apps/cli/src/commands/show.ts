@@ -1,6 +1,7 @@
 /** `bulkhead show`: the details of anything that has a name. */
 
 import type { FleetSnapshot } from "@bulkhead/api";
+import { workerRole } from "@bulkhead/api/conditions";
 import { percent } from "@bulkhead/core/format";
 import { type FleetObject, fullName, isNode, resolveName } from "@bulkhead/core/names";
 import type { Service } from "@bulkhead/core/services";
@@ -22,7 +23,10 @@ export function addShow(program: Command, session: Session): void {
   program
     .command("show")
     .description("show the details of a service, cluster, pair or node")
-    .argument("<name>", "a service (port rule or group), cluster, pair or node; a resource shows its group")
+    .argument(
+      "<name>",
+      "a service (port rule, worker or group), cluster, pair or node; a resource shows its group",
+    )
     .action(async (name: string) => {
       const [object] = resolveName(await loadNames(session), name, everyKind);
       if (object === undefined)
@@ -58,9 +62,16 @@ async function showService(session: Session, fleet: FleetSnapshot, object: Fleet
   }
 }
 
+function workerTable(nodes: Service["nodes"]): string {
+  return table(
+    ["host", "role", "details"],
+    nodes.map((one) => [one.node, workerRole(one).toLowerCase(), one.detail ?? ""]),
+  );
+}
+
 function partsText(
   fleet: FleetSnapshot,
-  { tier, cluster, name, nodes, units }: Service,
+  { tier, cluster, name, nodes, units, isWorker }: Service,
   { addresses }: FleetObject,
 ): string {
   const facts = [
@@ -71,6 +82,7 @@ function partsText(
     const pair = deployed(fleet.mscs, cluster, "MSCS pair");
     return [...facts, ...lagLines(pair, name), groupTable(pair, fleet, name)].join("\n");
   }
+  if (isWorker) return [...facts, workerTable(nodes)].join("\n");
   const front = deployed(fleet.wlbs, cluster, "WLBS cluster");
   const rows = nodes.map(({ node, health, share, detail }) => [
     node,

@@ -123,7 +123,7 @@ function statusText(services: readonly Service[], { at, alerts }: { at: number; 
       return [id, "setting up", duration(at - since), escapeControls(service.setupStep)];
     const coverage = coverageText(service);
     return [
-      tier === "wlbs" && !isTerminal() ? `${id} (${ports})` : id,
+      tier === "wlbs" && !isTerminal() ? `${id} (${service.isWorker ? "worker" : ports})` : id,
       state,
       duration(at - since),
       escapeControls(coverage === null ? reason : `${reason}; ${coverage}`),

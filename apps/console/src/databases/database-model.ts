@@ -20,7 +20,7 @@ export function logNameOf(
 ): string | undefined {
   const resources = (pair && groupPolicy(pair, name)?.resources) ?? [];
   const server = resources.find(({ type }) => type === "replicatedPostgresql" || type === "postgresql");
-  return server ? serverLogName(name, server.name) : units?.[0];
+  return server ? serverLogName(name, server.name) : units?.at(-1);
 }
 
 /** A replica's connections and transactions are not those of the clients, so its status is never used. */

@@ -138,6 +138,19 @@ function ClusterParts({ name, now, old }: PartsProps) {
           </Row>
         ))}
       </Part>
+      <Part title="Workers" add={{ label: "Add worker", href: wlbsFormPath(name, "worker") }}>
+        {entriesAt(now, "workers").map(([worker, values]) => (
+          <Row
+            key={worker}
+            name={worker}
+            href={wlbsFormPath(name, "worker", worker)}
+            now={values}
+            old={plainAt(old, "workers", worker)}
+          >
+            {textAt(values, "unit")}
+          </Row>
+        ))}
+      </Part>
       <p className="px-3 py-2 text-dense">
         <TextLink href={clusterFormPath(name)}>Edit cluster {name}</TextLink>
       </p>

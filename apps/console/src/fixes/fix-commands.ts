@@ -44,9 +44,18 @@ export function fixBlockedBy(action: FixAction, fleet: Fleet): string | null {
     return fleet.services.some(({ cluster, name }) => cluster === action.cluster && name === action.group)
       ? null
       : targetIsGone;
+  if (action.kind === "rule" && isForWorker(action, fleet)) return null;
   if (action.kind !== "host" && action.kind !== "rule" && !isPairAction(action)) return null;
   const found = fixCommand(action, fleet);
   return found ? (jobBlockedBy(action, fleet) ?? found.blockedBy) : targetIsGone;
+}
+
+/** Rules and workers share their names, and the command that enables them. */
+export function isForWorker(
+  { cluster, rule }: { cluster: string; rule: string },
+  { services }: Fleet,
+): boolean {
+  return services.some((one) => one.isWorker && one.cluster === cluster && one.name === rule);
 }
 
 /** Whether a current problem or service recommends the action. */

@@ -27,7 +27,8 @@ import { UpdateDialog } from "../nodes/update-dialog.tsx";
 import { PendingCommandDialog } from "../search/pending-command-dialog.tsx";
 import { useServices } from "../states/service-states.ts";
 import { SwitchDialog } from "../wlbs/keepalived/switch-dialog.tsx";
-import { fixBlockedBy, fixCommand, isOffered } from "./fix-commands.ts";
+import { EnableWorker } from "../wlbs/workers/enable-worker.tsx";
+import { fixBlockedBy, fixCommand, isForWorker, isOffered } from "./fix-commands.ts";
 
 interface Props<Kind extends FixAction["kind"] = FixAction["kind"]> {
   action: FixAction & { kind: Kind };
@@ -70,6 +71,8 @@ function DialogOf({ action, onClose }: Props) {
       {content}
     </Dialog>
   );
+  if (action.kind === "rule" && fleet && isForWorker(action, fleet))
+    return dialog(<EnableWorker action={action} onClose={onClose} />);
   switch (action.kind) {
     case "switch":
       return <SwitchDialog cluster={action.cluster} to="cluster" onClose={onClose} />;
@@ -171,9 +174,12 @@ function RestartUnit({ action, onClose }: Props<"restartUnit">) {
       </div>
     );
   const effect = `${unit} restarts on ${host ?? "each host where it fails"}.`;
+  const loss = services.some(({ isWorker }) => isWorker)
+    ? "Its current work is interrupted."
+    : "Its open connections are closed.";
   return (
     <ActionForm
-      lines={[confirm ? disruptive(`${effect} Its open connections are closed.`) : harmless(effect)]}
+      lines={[confirm ? disruptive(`${effect} ${loss}`) : harmless(effect)]}
       shell={describeAction(action).command}
       button="Restart"
       waiting="Restarting"

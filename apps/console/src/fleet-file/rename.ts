@@ -1,4 +1,4 @@
-/** Renames a cluster, pair, port rule, group or resource in a fleet file, together with every reference to it. */
+/** Renames a cluster, pair, port rule, worker, group or resource in a fleet file, together with every reference to it. */
 
 import {
   entriesAt,
@@ -18,11 +18,12 @@ import { type NameChange, readFleetData, withFleetData, withReplacedNames } from
 /** The fields of a group that name other groups of its pair. */
 export const groupLinks = ["dependsOn", "startsAfter", "runsWith", "apartFrom"] as const;
 
-type ObjectKind = "cluster" | "pair" | "port rule" | "group" | "resource";
+type ObjectKind = "cluster" | "pair" | "port rule" | "worker" | "group" | "resource";
 
 /** @param path For example `mscs.data.groups.sql`. */
 export function kindAt(path: Path): ObjectKind {
-  if (path[0] === "wlbs") return path.length === 2 ? "cluster" : "port rule";
+  if (path[0] === "wlbs")
+    return path.length === 2 ? "cluster" : path[2] === "workers" ? "worker" : "port rule";
   return path.length === 2 ? "pair" : path.length === 4 ? "group" : "resource";
 }
 
@@ -68,9 +69,15 @@ function resourceLinks(resource: PlainMap): string[] {
   return ["dependsOn", ...fields.filter(({ kind }) => kind === "resource").map(({ name }) => name)];
 }
 
+const serviceSections = [
+  ["wlbs", "rules"],
+  ["wlbs", "workers"],
+  ["mscs", "groups"],
+] as const;
+
 /** `uses` names a service as CLUSTER/NAME, in any case. */
 function usesOf(file: PlainMap, [tier, cluster, , service]: Path, name: string): NameChange[] {
-  const services = Object.entries({ wlbs: "rules", mscs: "groups" }).flatMap(([section, key]) =>
+  const services = serviceSections.flatMap(([section, key]) =>
     entriesAt(file, section).flatMap(([owner, values]) =>
       keysOfAll(values[key]).map((each) => ({ path: [section, owner, key, each], id: `${owner}/${each}` })),
     ),

@@ -79,6 +79,13 @@ export function renameEffects(files: Files, path: Path, name: string): Effect[] 
         history,
         ...references,
       ];
+    case "worker":
+      return [
+        disruptive("The worker stops, and starts under its new name, on any host."),
+        history,
+        removal,
+        ...references,
+      ];
     case "group":
       return [
         disruptive(

@@ -5,7 +5,7 @@ import { type MscsCluster, serviceLabel, type WlbsCluster, type WlbsRule } from 
 import { serviceId } from "@bulkhead/core/fleet";
 import type { MscsGroup } from "@bulkhead/core/mscs";
 import { pairCommandSpec } from "@bulkhead/core/mscs";
-import { worstServicesFirst } from "@bulkhead/core/services";
+import { type Service, worstServicesFirst } from "@bulkhead/core/services";
 import { portText, rangesOf, ruleVerbs, type WlbsActionVerb, wlbsCommand } from "@bulkhead/core/wlbs";
 import { Activity, ArrowLeftRight, BellOff, Plus, Server, Split, SquareTerminal } from "lucide-react";
 import { pairChoices } from "../mscs/actions/pair-choices.ts";
@@ -37,6 +37,9 @@ export function fleetEntries(fleet: FleetSnapshot): Entry[] {
     ...wlbs.flatMap((cluster) =>
       cluster.rules.map((rule) => withState(ruleEntry(cluster, rule), cluster.name, rule.name)),
     ),
+    ...fleet.services
+      .filter(({ isWorker }) => isWorker)
+      .map((worker) => withState(workerEntry(worker), worker.cluster, worker.name)),
     ...nodes.map((node) => nodeEntry(fleet, node)),
     ...nodes.map(({ name }) => takeOutCommand(name)),
     ...nodes.flatMap((node) => addCommands(fleet, node)),
@@ -100,6 +103,17 @@ function ruleEntry(cluster: WlbsCluster, rule: WlbsRule): Entry {
     hint: hintOf("Service", `port ${portText(rule)}`),
     names: [id, rule.name],
     ...ruleTerms(cluster, rule),
+    icon: Activity,
+    target: servicePath(id),
+  };
+}
+
+function workerEntry({ id, name, units = [] }: Service): Entry {
+  return {
+    label: id,
+    hint: hintOf("Worker", units[0] ?? ""),
+    names: [id, name],
+    keywords: ["worker", ...units],
     icon: Activity,
     target: servicePath(id),
   };

@@ -1,5 +1,6 @@
 /** The machines of a service, each with its state, role, unit and commands. */
 
+import { workerRole } from "@bulkhead/api/conditions";
 import { percent } from "@bulkhead/core/format";
 import { type Service } from "@bulkhead/core/services";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
@@ -12,6 +13,7 @@ import { logsPath } from "../paths.ts";
 import { versionColumn } from "../releases/version-column.tsx";
 import { MachineState } from "../states/machine-state.tsx";
 import { ruleAction, ruleBlockedBy } from "../wlbs/actions/rule-actions.ts";
+import { MoveWorkerButton } from "../wlbs/workers/move-button.tsx";
 import { RestartButton, type ServiceProps } from "./service-commands.tsx";
 
 type Member = Service["nodes"][number];
@@ -20,7 +22,9 @@ export function Members({ fleet, service, onCommand }: ServiceProps) {
   const cluster = fleet.wlbs.find(({ name }) => name === service.cluster);
   const pair = fleet.mscs.find(({ name }) => name === service.cluster);
   const rule = cluster?.rules.find(({ name }) => name === service.name);
-  const roleOf = ({ share, health }: Member): string => {
+  const roleOf = (member: Member): string => {
+    if (service.isWorker) return workerRole(member);
+    const { share, health } = member;
     if (share === 0) return health === "works" ? "Failover target" : "Takes no clients";
     return rule ? `Gets ${percent(share, 1)} of clients` : "Owner";
   };
@@ -38,6 +42,7 @@ export function Members({ fleet, service, onCommand }: ServiceProps) {
             Move clients away
           </ActionButton>
         ) : null}
+        {service.isWorker ? <MoveWorkerButton service={service} to={node} /> : null}
         {rule ? <RestartButton service={service} host={node} /> : null}
         <ActionLink needs="operate" size="sm" href={logsPath(node, logNameOf(pair, service))}>
           Logs

@@ -7,7 +7,7 @@ import { isSameJson } from "@bulkhead/core/fleet";
 import { count, duration } from "@bulkhead/core/format";
 import { availabilityOf, availabilityText, historyRanges } from "@bulkhead/core/history";
 import { isStateOf, type Problem } from "@bulkhead/core/problems";
-import type { Service } from "@bulkhead/core/services";
+import { type Service, workerHostOf } from "@bulkhead/core/services";
 import { LoadingSkeleton, Page, SummaryList } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { TimeAgo, useNow } from "@bulkhead/ui/time-ago.tsx";
@@ -72,7 +72,7 @@ export function ServicePage({ id }: { id: string }) {
       <Members {...props} />
       <RangeTabs path={servicePath(id)} />
       <History fleet={fleet} service={service} />
-      <OutsideChecks service={service} now={fleet.at} />
+      {service.isWorker ? null : <OutsideChecks service={service} now={fleet.at} />}
       {command ? <PendingCommandDialog command={command} onClose={() => setCommand(null)} /> : null}
     </Page>
   );
@@ -100,6 +100,7 @@ function facts(fleet: FleetSnapshot, service: Service) {
   const report = proof ? drillPath(proof.drill) : readinessPath(cluster);
   return [
     { term: "If a machine fails", value: <State {...survival(fleet, service)} /> },
+    { term: "Runs on", value: service.isWorker && workerHostOf(service) },
     { term: "Listens on", value: ports },
     { term: "Uses", value: links(uses) },
     {
@@ -143,7 +144,7 @@ function History({ fleet, service }: { fleet: FleetSnapshot; service: Service })
         <SummaryList items={totals(states)} />
       )}
       <StateTimeline history={{ ...states, from: range.from }} markers={markers} />
-      {service.tier === "wlbs" || metrics.hosts.length > 0 ? (
+      {(service.tier === "wlbs" && !service.isWorker) || metrics.hosts.length > 0 ? (
         <HostCharts
           history={metrics}
           metrics={["responseMs", "connections", "bytesPerS", "share"]}

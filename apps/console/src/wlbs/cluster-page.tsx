@@ -30,10 +30,12 @@ import { RulesView } from "./rules/rules-view.tsx";
 import { SetupView } from "./setup-view.tsx";
 import type { ViewProps } from "./view-props.ts";
 import { parseView, viewRoles, views } from "./views.ts";
+import { WorkersView } from "./workers/workers-view.tsx";
 
 const pages: Record<WlbsView, (props: ViewProps) => React.ReactNode> = {
   hosts: HostsView,
   rules: RulesView,
+  workers: WorkersView,
   heartbeats: HeartbeatsView,
   history: HistoryView,
   ask: LookupView,

@@ -10,6 +10,7 @@ import { ruleOnHosts } from "./rules/rule-shares.ts";
 export const views: readonly { id: WlbsView; label: string }[] = [
   { id: "hosts", label: "Hosts" },
   { id: "rules", label: "Port rules" },
+  { id: "workers", label: "Workers" },
   { id: "heartbeats", label: "Heartbeats" },
   { id: "history", label: "History" },
   { id: "ask", label: "Client lookup" },

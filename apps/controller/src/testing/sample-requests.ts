@@ -27,6 +27,7 @@ export const sampleRequests = (
   "nodes.logs": [{ name: "DB-1" }, 404],
   "nodes.restartUnit": [{ ...web, unit: "nginx" }, 403, 404],
   "wlbs.command": [{ ...web, host: "web-1", verb: "start" }, 403],
+  "wlbs.moveWorker": [{ ...web, worker: "jobs" }, 403, 404],
   "wlbs.ask": [web, 403],
   "wlbs.filter": [{ ...web, from: "192.0.2.1:4000", to: "10.77.0.100:80" }, 403],
   "wlbs.ip2mac": [{ address: "192.0.2.1" }, 200],

@@ -4,6 +4,7 @@ import { plural } from "@bulkhead/core/format";
 import type { Problem } from "@bulkhead/core/problems";
 import {
   type Service,
+  type ServiceNode,
   type ServiceState,
   serviceSentence,
   worstServicesFirst,
@@ -27,6 +28,12 @@ export function serviceLabel({
 }: Pick<Service, "state" | "setupStep"> & Partial<Pick<Service, "cause">>): Omit<Condition, "why"> {
   if (cause === "following") return { role: "active", word: "Following" };
   return setupStep === undefined ? stateLabels[state] : setupLabel;
+}
+
+/** A host's part in a worker. */
+export function workerRole({ health, share }: ServiceNode): string {
+  if (health === "works") return share > 0 ? "Running" : "Standby";
+  return health === "silent" || health === "pending" ? "Unknown" : "Unavailable";
 }
 
 /** The services of a cluster or pair, worst first. */

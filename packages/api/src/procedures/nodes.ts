@@ -86,7 +86,7 @@ export const nodes = router({
       return unwrap(await ctx.nodes.logs({ ...input, name }));
     }),
 
-  /** Restarts the `unit` of a port rule on one `host`, or on all hosts where it fails. A result is `ok` once that host's checks pass. 409 if the unit works there and has clients, unless confirmed. */
+  /** Restarts the `unit` of a port rule on one `host`, or on all hosts where it fails, or that of a worker where it runs. A result is `ok` once that host's checks pass. 409 if the unit works there and has clients, unless confirmed. */
   restartUnit: needs("operate", "cluster")
     .input(
       z.strictObject({

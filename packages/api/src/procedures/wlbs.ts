@@ -37,6 +37,14 @@ export const wlbs = router({
     .input(commandInput)
     .mutation(async ({ ctx, input }) => unwrap(await ctx.wlbs.command(ctx.actor, input))),
 
+  /**
+   * Hands a worker over to the host `to`, or to the next by priority. Responds when that host reports it running (`ok`), or when the
+   * move has failed. 409 if the worker is not running, has `failback`, or no such host can run it.
+   */
+  moveWorker: needs("operate", "cluster")
+    .input(z.strictObject({ cluster: nameInput, worker: nameInput, to: nameInput.nullable().default(null) }))
+    .mutation(async ({ ctx, input }) => unwrap(await ctx.wlbs.moveWorker(ctx.actor, input))),
+
   /** Names the services that a command would leave without a working host. It sends nothing. Empty if the command would be refused. */
   warnings: needs("see", "cluster")
     .input(commandInput)

@@ -29,8 +29,13 @@ function clusterChanges(cluster: string, [before, after]: Both<WlbsIntent>): str
       const keys = changedKeys(both).sort().join().replace("probe,probes", "probes");
       return [`change ${["probe", "probes", "hooks"].includes(keys) ? `the ${keys} of ` : ""}${name}`];
     }),
+    ...compare(
+      "worker",
+      [byId(cluster, before.workers ?? {}), byId(cluster, after.workers ?? {})],
+      (name) => [`change ${name}`],
+    ),
     ...compare("host", [before.hosts, after.hosts], (name) => [`change host ${name}`]),
-    ...settingChanges([before, after], ["rules", "hosts"]),
+    ...settingChanges([before, after], ["rules", "workers", "hosts"]),
   ];
 }
 

@@ -29,8 +29,12 @@ const say = defineMessages({
   "after-maintenance": () =>
     "The change takes effect when maintenance ends, and is not rolled back if it fails.",
   "check-leftovers": () => "Then check that no old address, mount or server is left.",
-  result: ({ tier, cluster, name, previous }: Watch, { result, reason }: Verdict, nodes: string[]) => {
-    const where = nodes.length === 0 ? "" : ` on ${formatList(nodes)}`;
+  result: (
+    { tier, cluster, name, previous, isWorker }: Watch,
+    { result, reason }: Verdict,
+    nodes: string[],
+  ) => {
+    const where = nodes.length === 0 || (isWorker && result === "working") ? "" : ` on ${formatList(nodes)}`;
     const phrase = {
       working: `works${where}`,
       harmed: `stopped working${where}`,
@@ -42,11 +46,12 @@ const say = defineMessages({
       unverified: `could not be verified${where}`,
     }[result];
     const why = reason === null ? "" : `: ${render(reason)}`;
-    return sentence(`${tier === "wlbs" ? "port rule" : "group"} ${serviceId(cluster, name)} ${phrase}${why}`);
+    const noun = isWorker ? "worker" : tier === "wlbs" ? "port rule" : "group";
+    return sentence(`${noun} ${serviceId(cluster, name)} ${phrase}${why}`);
   },
 });
 
-/** A port rule on one host, or a group. */
+/** A port rule or worker on one host, or a group. */
 export interface Observation {
   /**
    * `faltering`: it fails in a way that a busy host recovers from. `pending`: a verdict is due. `deferred`: the new policy is not in
@@ -70,6 +75,8 @@ export interface Observation {
   isLeftOver?: boolean;
   /** Why a port rule's probe has failed under the new policy, even if it passes now. */
   earlierFailure?: Message | undefined;
+  /** For a worker, whose state must last before it counts. */
+  isWorker?: true;
   /** Empty for a port rule. */
   resources: readonly ResourceView[];
 }
@@ -126,7 +133,7 @@ export function judge(comparison: Comparison): Verdict | "wait" | null {
     return waitedMs < watch.timeoutMs && comparison.steadyMs < watch.settleMs + missingEvidenceMs
       ? "wait"
       : verdict("unverified", now.reason, true);
-  const found = watch.tier === "wlbs" ? judgeRule(comparison) : judgeGroup(comparison);
+  const found = (watch.isWorker ? judgeWorker : watch.tier === "wlbs" ? judgeRule : judgeGroup)(comparison);
   const isStillBroken = found !== "wait" && found.result !== "working" && found.result !== "unverified";
   return isRestoring && isStillBroken ? { ...found, result: "already-broken", isFailure: true } : found;
 }
@@ -191,6 +198,16 @@ function judgeRule({ watch, before, now, waitedMs, steadyMs, isRestoring }: Comp
     return verdict("harmed", now.reason, true);
   }
   if (isRestoring ? waitedMs < watch.timeoutMs : mayBeLeftOver) return "wait";
+  return verdict(before === null ? "never-worked" : "already-broken", now.reason);
+}
+
+function judgeWorker({ watch, before, now, waitedMs, steadyMs, isRestoring }: Comparison): Verdict | "wait" {
+  const isOverdue = waitedMs >= watch.timeoutMs;
+  if (now.state === "works") return steadyMs >= watch.settleMs || isOverdue ? verdict("working") : "wait";
+  if (now.state !== "fails")
+    return isOverdue ? verdict("unverified", now.reason, wasServing(before)) : "wait";
+  if (isRestoring && !isOverdue) return "wait";
+  if (wasServing(before)) return verdict("harmed", now.reason, true);
   return verdict(before === null ? "never-worked" : "already-broken", now.reason);
 }
 
@@ -266,8 +283,8 @@ function failure(result: Verdict["result"], resource: ResourceView): Verdict {
 }
 
 /** Changes whenever the wait for a steady state must start again. The retries of a resource that keeps failing don't count. */
-export function activityOf({ state, resources }: Observation): string {
-  if (state === "silent" || state === "faltering") return state;
+export function activityOf({ state, resources, isWorker }: Observation): string {
+  if (isWorker || state === "silent" || state === "faltering") return state;
   return resources
     .map((each) =>
       each.state !== "online" && each.failCount > 0

@@ -9,13 +9,15 @@ import {
 } from "../mscs/index.ts";
 import { isCovered, type NodePolicy } from "../plan/index.ts";
 import { detectionMs, probesOf, slowestDetectionMs } from "../probes/index.ts";
+import { handoverMaxMs } from "../services/index.ts";
 import { addressesOf, overlaps, type PortRule, probesOwnPort, type WlbsPolicy } from "../wlbs/index.ts";
 
 export interface Watch {
   tier: "wlbs" | "mscs";
   cluster: string;
-  /** The port rule or group. */
+  /** The port rule, worker or group. */
   name: string;
+  isWorker?: true;
   /** The service that its clients used before the change. Null if it is new. */
   previous: string | null;
   /** The rule gets a part of the ports of `previous`, and other rules get the rest. */
@@ -55,7 +57,8 @@ type IsServing = (rule: string) => boolean;
 export function watchesFor(before: NodePolicy | null, after: NodePolicy, isServing: IsServing): Watch[] {
   if (after.service === "wlbs") {
     const isSame = before?.service === "wlbs" && before.wlbs.cluster === after.wlbs.cluster;
-    return ruleWatches(isSame ? before.wlbs : null, after.wlbs, isServing);
+    const old = isSame ? before.wlbs : null;
+    return [...ruleWatches(old, after.wlbs, isServing), ...workerWatches(old, after.wlbs)];
   }
   if (after.service !== "mscs") return [];
   const isSame = before?.service === "mscs" && before.mscs.cluster === after.mscs.cluster;
@@ -64,9 +67,36 @@ export function watchesFor(before: NodePolicy | null, after: NodePolicy, isServi
 
 const isServed = ({ mode }: PortRule): boolean => mode !== "disabled";
 
+const settingsOf = (policy: WlbsPolicy): object => ({
+  ...policy,
+  rules: [],
+  workers: [],
+  internetName: null,
+});
+
+/** A unit that fails at its start is active for a moment. */
+const workerSettleMs = 3_000;
+
+function workerWatches(before: WlbsPolicy | null, after: WlbsPolicy): Watch[] {
+  const isClusterSame = before !== null && isSameJson(settingsOf(before), settingsOf(after));
+  return (after.workers ?? []).flatMap((worker): Watch | [] => {
+    const old = before?.workers?.find(({ name }) => name === worker.name) ?? null;
+    if (isClusterSame && isSameJson(old, worker)) return [];
+    return {
+      tier: "wlbs",
+      cluster: after.cluster,
+      name: worker.name,
+      isWorker: true,
+      previous: old?.name ?? null,
+      settleMs: old?.unit === worker.unit ? 0 : workerSettleMs,
+      timeoutMs: Math.min(Math.max(handoverMaxMs(worker), handoverMaxMs(old ?? worker)), maxRestartMs),
+      resources: {},
+    };
+  });
+}
+
 function ruleWatches(before: WlbsPolicy | null, after: WlbsPolicy, isServing: IsServing): Watch[] {
-  const settings = (policy: WlbsPolicy) => ({ ...policy, rules: [], internetName: null });
-  const isClusterSame = before !== null && isSameJson(settings(before), settings(after));
+  const isClusterSame = before !== null && isSameJson(settingsOf(before), settingsOf(after));
   const served = after.rules.filter(isServed);
   return served.flatMap((rule) => {
     const candidates = before ? predecessorsOf(rule, { before, after }) : [];

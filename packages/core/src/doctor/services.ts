@@ -7,13 +7,13 @@ import { createRisk, type RiskScope } from "./create.ts";
 import type { Risk } from "./risk.ts";
 
 const say = defineMessages({
-  "single-host": ({ id, nodes }: Service, only: string) => ({
+  "single-host": ({ id, nodes, isWorker }: Service, only: string) => ({
     message: `${id} is down if ${only} fails: no other host can serve it.`,
     evidence: nodes.map(({ node, health, detail }) => `${node}: ${detail ?? health}`),
     fix:
       nodes.length > 1
         ? "Return the other hosts to service."
-        : "Add a second host, with a weight above 0 for this rule.",
+        : `Add a second host${isWorker ? "" : ", with a weight above 0 for this rule"}.`,
   }),
   "no-probe": (id: string) => ({
     message: `If the server of ${id} fails on a host, that host keeps its clients.`,
@@ -32,10 +32,11 @@ const say = defineMessages({
   }),
 });
 
-/** `rule` is undefined for a group, whose resources Pacemaker always monitors. */
+/** `rule` is undefined for a worker, and for a group, whose resources Pacemaker always monitors. */
 export function serviceRisks(service: Service, rule: PortRule | undefined): Risk[] {
   if (rule?.mode === "disabled") return [];
   const scope = { place: { kind: service.tier, name: service.cluster }, service: service.name };
+  if (service.isWorker) return singleHost(service, scope);
   const ofRule = rule ? [...singleHost(service, scope), ...noProbe(service, scope, rule)] : [];
   return [...ofRule, ...noOutsideCheck(service, scope)];
 }

@@ -35,9 +35,9 @@ export function firstFree(taken: readonly unknown[]): number {
   return free;
 }
 
-/** A rule that lists priorities must have one for every host, so the new host gets the last one. */
+/** A rule or worker that lists priorities must have one for every host, so the new host gets the last one. */
 export function withNewHost(cluster: PlainMap, name: string, host: PlainMap): PlainMap {
-  return withRules(setAt(cluster, ["hosts", name], host), (rule) => {
+  return withServices(setAt(cluster, ["hosts", name], host), (rule) => {
     const taken = Object.values(mapAt(rule, "priorities")).map(Number);
     if (taken.length === 0) return rule;
     const last = Math.max(...taken) + 1;
@@ -55,7 +55,7 @@ export function withoutHost(cluster: PlainMap, name: string): PlainMap {
       ? rule
       : setAt(rule, [field], unlessEmpty(Object.fromEntries(others)));
   };
-  return withRules(setAt(cluster, ["hosts", name], undefined), (rule) => hostMaps.reduce(withoutName, rule));
+  return withServices(setAt(cluster, ["hosts", name], undefined), (rule) => hostMaps.reduce(withoutName, rule));
 }
 
 /** The rules that have a weight or priority for the host. */
@@ -102,6 +102,13 @@ export function withVip(cluster: PlainMap, vip: string, old: string | null): Pla
 export function withoutVip(cluster: PlainMap, vip: string): PlainMap {
   const others = listAt(cluster, "vips").filter((each) => each !== vip);
   return withRules(setAt(cluster, ["vips"], others), (rule) => (isForVip(rule, vip) ? undefined : rule));
+}
+
+function withServices(cluster: PlainMap, change: (service: PlainMap) => PlainMap): PlainMap {
+  return entriesAt(cluster, "workers").reduce(
+    (result, [name, worker]) => setAt(result, ["workers", name], change(worker)),
+    withRules(cluster, change),
+  );
 }
 
 function withRules(cluster: PlainMap, change: (rule: PlainMap) => PlainMap | undefined): PlainMap {

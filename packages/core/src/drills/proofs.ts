@@ -21,8 +21,8 @@ const fingerprintOf = (value: unknown): number => fnv1a(canonicalJson(value));
 
 /** By service ID. A change to another rule or group of the cluster does not count, and neither do settings that no failover reads. */
 export function serviceFingerprints(policy: WlbsPolicy | MscsPolicy): Record<string, number> {
-  const shared = fingerprintOf({ ...policy, rules: undefined, groups: undefined });
-  const parts = "rules" in policy ? policy.rules : policy.groups;
+  const shared = fingerprintOf({ ...policy, rules: undefined, workers: undefined, groups: undefined });
+  const parts = "rules" in policy ? [...policy.rules, ...(policy.workers ?? [])] : policy.groups;
   return Object.fromEntries(
     parts.map((part) => [
       serviceId(policy.cluster, part.name),

@@ -1,4 +1,5 @@
 /** Describes an audit event as a sentence, for the audit log and an incident's timeline. */
+import { parseRuleTarget } from "../wlbs/query/target.ts";
 import { type AuditEvent, requestedSuffix, shortenIds } from "../audit/index.ts";
 import { shortHash } from "../format/format.ts";
 import { mscsVerbs, pairCommandSpec } from "../mscs/commands/table.ts";
@@ -29,6 +30,7 @@ const phrases = new Map<string, Phrase>(
     "node.test-fencing": ["test a fence device from", "tested a fence device from"],
     "node.create-token": ["create an enrollment token for", "created an enrollment token for"],
     "node.restart-unit": ["restart UNIT on", "restarted UNIT on"],
+    "wlbs.move-worker": ["move a worker of", "moved a worker of"],
     "node.update": ["update the agent on", "updated the agent on"],
     "clusters.rotate-key": ["rotate the heartbeat key of", "advanced the heartbeat key rotation of"],
     "clusters.switch": ["switch from keepalived to", "switched from keepalived to"],
@@ -195,6 +197,8 @@ function commandText(event: AuditEvent, name: string): string {
 
 function portsText(event: AuditEvent): string {
   const target = textOf(event, "target");
+  const worker = parseRuleTarget(target)?.worker;
+  if (worker !== undefined) return `worker ${worker}`;
   return target === "" || target === "all" ? "all port rules" : `port ${target}`;
 }
 

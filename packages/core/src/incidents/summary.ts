@@ -35,6 +35,7 @@ const leftByAdmins: readonly ProblemCode[] = [
   "host-stopped",
   "host-suspended",
   "rule-disabled",
+  "worker-disabled",
   "node-paused",
   "group-stopped",
 ];

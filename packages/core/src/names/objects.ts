@@ -6,11 +6,20 @@ import { type PortRange, portText, rangesOf, rulesOf, ruleTitle, singlePortsOf }
 import type { PortRule } from "../wlbs/types.ts";
 
 /** `host` is a node in a cluster, `pairNode` one in a pair, and `node` a witness or an unassigned node. */
-export type ObjectKind = "cluster" | "pair" | "host" | "pairNode" | "node" | "rule" | "group" | "resource";
+export type ObjectKind =
+  | "cluster"
+  | "pair"
+  | "host"
+  | "pairNode"
+  | "node"
+  | "rule"
+  | "worker"
+  | "group"
+  | "resource";
 
 export const placeKinds = ["cluster", "pair"] as const;
 export const nodeKinds = ["host", "pairNode", "node"] as const;
-export const serviceKinds = ["rule", "group"] as const;
+export const serviceKinds = ["rule", "worker", "group"] as const;
 
 export interface FleetObject {
   kind: ObjectKind;
@@ -23,7 +32,7 @@ export interface FleetObject {
   aliases: string[];
   /** Only for a port rule. */
   ports?: PortRange[];
-  /** The `VIP:PORT` or `all:PORT` that selects only this port rule. Absent if it shares its ports with another. */
+  /** The `VIP:PORT`, `all:PORT` or `worker:NAME` that selects only this port rule or worker. Absent if a rule shares its ports with another. */
   target?: string;
 }
 
@@ -35,6 +44,7 @@ export interface NamedFleet {
     vips: readonly { address: string }[];
     hosts: readonly { node: string; hostId: number }[];
     rules: readonly Pick<PortRule, "name" | "vip" | "startPort" | "endPort" | "morePorts">[];
+    workers?: readonly { name: string }[];
   }[];
   mscs: readonly {
     name: string;
@@ -64,7 +74,13 @@ function bare(kind: ObjectKind, name: string, cluster: string | null): FleetObje
   return { kind, name, cluster, addresses: [], aliases: [] };
 }
 
-function clusterObjects({ name, vips, hosts, rules }: NamedFleet["wlbs"][number]): FleetObject[] {
+function clusterObjects({
+  name,
+  vips,
+  hosts,
+  rules,
+  workers = [],
+}: NamedFleet["wlbs"][number]): FleetObject[] {
   const addresses = vips.map(({ address }) => address);
   return [
     { ...bare("cluster", name, name), addresses },
@@ -89,6 +105,7 @@ function clusterObjects({ name, vips, hosts, rules }: NamedFleet["wlbs"][number]
         }),
       };
     }),
+    ...workers.map((worker) => ({ ...bare("worker", worker.name, name), target: `worker:${worker.name}` })),
   ];
 }
 
@@ -130,6 +147,7 @@ export const kindLabels: Record<ObjectKind, string> = {
   pairNode: "pair node",
   node: "node",
   rule: "port rule",
+  worker: "worker",
   group: "group",
   resource: "resource",
 };

@@ -14,7 +14,17 @@ import {
   servingNodes,
   setupGaps,
 } from "../mscs/index.ts";
-import { type HostEvidence, judgeHost, ruleIdentity, type Service } from "../services/index.ts";
+import {
+  type HostEvidence,
+  isUnfit,
+  judgeHost,
+  renderNode,
+  ruleIdentity,
+  type Service,
+  serviceId,
+  workerHostVerdict,
+  workerViewOf,
+} from "../services/index.ts";
 import type { HostState, WlbsPolicy } from "../wlbs/index.ts";
 import type { Installed } from "./releases/request.ts";
 
@@ -101,7 +111,10 @@ const hostStandings: Record<HostState, Standing> = {
   suspended: "suspended",
 };
 
-export function hostState(policy: Pick<WlbsPolicy, "cluster" | "rules">, host: HostEvidence): MachineState {
+export function hostState(
+  policy: Pick<WlbsPolicy, "cluster" | "rules" | "workers">,
+  host: HostEvidence,
+): MachineState {
   const { status } = host;
   if (!status || !host.isFresh) return unknownState;
   // A stopped host keeps checking its servers, so it can be judged as if it were started.
@@ -112,6 +125,13 @@ export function hostState(policy: Pick<WlbsPolicy, "cluster" | "rules">, host: H
     if (health === "works" || health === "off") return [];
     return [[id, defect("rule-fails", host.node, id, detail)]];
   });
+  for (const worker of policy.workers ?? []) {
+    const view = workerViewOf(worker, host);
+    const { health, detail } = renderNode(workerHostVerdict(worker, started));
+    const id = serviceId(policy.cluster, worker.name);
+    if (view && isUnfit(view) && health === "fails")
+      defects.push([id, defect("rule-fails", host.node, id, detail)]);
+  }
   return {
     standing: hostStandings[status.state],
     openConnections: status.drain?.openConnections ?? 0,

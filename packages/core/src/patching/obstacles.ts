@@ -69,9 +69,9 @@ const say = defineMessages({
     reason: "Nothing checks the rule, so an update that breaks it would go unnoticed.",
     cure: "Add a probe to the rule.",
   }),
-  "last-healthy": (host: string, id: string, others: Message[]) => ({
+  "last-healthy": (host: string, { id, isWorker }: Service, others: Message[]) => ({
     message: `${host} is the last healthy host of ${id}`,
-    reason: `Without it, new clients would fail (${formatList(others.map(render))}).`,
+    reason: `Without it, ${isWorker ? "the worker would stop" : "new clients would fail"} (${formatList(others.map(render))}).`,
     cure: "Start or repair another host first.",
   }),
   "host-state": (host: string, detail: string | null, job?: string) =>
@@ -232,7 +232,7 @@ function ruleObstacle(service: Service, host: string, taken?: PatchFleet["taken"
   if (has("unchecked")) return say("others-unchecked", service.id);
   const others = service.nodes.filter((one) => one !== own);
   const states = others.map(({ node, detail }) => say("host-state", node, detail, taken?.get(node)));
-  return say("last-healthy", host, service.id, states);
+  return say("last-healthy", host, service, states);
 }
 
 function pairObstacle(fleet: PatchFleet, machine: Machine, pair: PairState): Obstacle {

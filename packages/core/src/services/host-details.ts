@@ -1,7 +1,7 @@
-/** The phrases that say why a front host does not serve a port rule. */
+/** The phrases that say why a front host does not serve a port rule or run a worker. */
 import { defineMessages, type Message, type ProgramOutput, render } from "../fleet/index.ts";
 import { probeResult } from "../probes/index.ts";
-import type { PortRule } from "../wlbs/types.ts";
+import type { PortRule, WorkerFailure } from "../wlbs/types.ts";
 import { phrase } from "./status.ts";
 
 export const findingTexts = {
@@ -22,6 +22,10 @@ export const findingTexts = {
   "no-weight": "load weight 0",
   "rule-disabled": "rule disabled",
   "rule-draining": "rule draining",
+  "awaits-worker": "the worker is not in effect yet",
+  "worker-disabled": "worker disabled",
+  "has-failed": "the worker has failed",
+  minority: "it has lost contact with most hosts",
   disabled: "disabled",
   stopped: "stopped",
   suspended: "suspended",
@@ -37,6 +41,8 @@ export const hostDetail = defineMessages({
   joining: (cause: string | null) => phrase(cause ?? "joining"),
   "probe-fails": (output: ProgramOutput | null, rule: PortRule) =>
     output ? probeResult(output, rule) : "the health check fails",
+  "worker-fails": (failure: WorkerFailure | undefined) =>
+    failure ? phrase(failure.text) : findingTexts["has-failed"],
   "unit-suspect": (unit: string, service: string) => `${unit} fails the health check of ${service}`,
   "probe-on-trial": (failure: Message) => `${findingTexts["probe-on-trial"]} (${render(failure)})`,
 });

@@ -1,5 +1,5 @@
 /**
- * Services: what clients connect to. `judgeRule` and `judgeGroup` turn the nodes' reports into a verdict, `withOutside` and `withUses`
+ * Services: what clients connect to. `judgeRule`, `judgeWorker` and `judgeGroup` turn the nodes' reports into a verdict, `withOutside` and `withUses`
  * add what the nodes cannot see, and `track` renders verdicts as changes with times. Nothing else decides whether a service works.
  */
 
@@ -24,8 +24,11 @@ export { judgeRule, ruleIdentity } from "./rule.ts";
 export * from "./service.ts";
 export { setupStepOf, waitForUsed } from "./setup.ts";
 export { strandedGroups } from "./stranded-groups.ts";
-export { strandedRules } from "./stranded-rules.ts";
+export { strandedRules, strandedWorkers } from "./stranded-rules.ts";
 export { type TrackedService, track, withoutEvidence } from "./track.ts";
 export { judgeUnit, refuseRestart, type UnitVerdict, unitFix, unitOf } from "./units.ts";
 export { unknownNode } from "./unreported.ts";
 export { linksOf, withUses } from "./uses.ts";
+export { handoverMaxMs, judgeWorker, workerIdentity } from "./worker.ts";
+export { refuseWorkerMove, refuseWorkerRestart, workerHostOf } from "./worker-commands.ts";
+export { isRunningOn, isUnfit, workerHostVerdict, workerViewOf } from "./worker-host.ts";

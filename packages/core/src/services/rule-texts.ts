@@ -89,12 +89,13 @@ export const say = defineMessages({
   served: (owners: NodeVerdict[], stopped: NodeVerdict[]) => explain(`${servedBy(owners)}${aside(stopped)}`),
 });
 
-const agentFix = "Check the hosts' power and network, then their agents: systemctl status bulkhead-agent.";
+export const agentFix =
+  "Check the hosts' power and network, then their agents: systemctl status bulkhead-agent.";
 
-const heartbeatFix = (name: string): Fix =>
+export const heartbeatFix = (name: string): Fix =>
   fixWith`${{ kind: "show", what: "heartbeats", name }} to see which hosts hear each other.`;
 
-const aside = (hosts: NodeVerdict[]): string => (hosts.length > 0 ? ` (${details(hosts)})` : "");
+export const aside = (hosts: NodeVerdict[]): string => (hosts.length > 0 ? ` (${details(hosts)})` : "");
 
 const servedBy = (owners: NodeVerdict[]): string =>
   `served by ${owners.length === 1 ? names(owners) : plural(owners.length, "host")}`;

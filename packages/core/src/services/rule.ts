@@ -13,7 +13,7 @@ import { unitOf, withUnitEvidence } from "./units.ts";
 type Cluster = Pick<WlbsPolicy, "cluster" | "heartbeat" | "replaces" | "rules" | "vips">;
 
 /** A host that its peers have dropped is lost once it misses one report. If it keeps reporting, the cluster is split. */
-const missedReportMs = 1_500;
+export const missedReportMs = 1_500;
 
 export function ruleIdentity(
   { cluster, rules }: Pick<WlbsPolicy, "cluster" | "rules">,
@@ -53,13 +53,13 @@ function withOnDemandEvidence(nodes: NodeVerdict[]): NodeVerdict[] {
 }
 
 /** Whether the host's list of members is current. */
-function isWitness({ status, isFresh, ageMs }: HostEvidence): boolean {
+export function isWitness({ status, isFresh, ageMs }: HostEvidence): boolean {
   return (
     isFresh && ageMs <= missedReportMs && (status?.state === "converged" || status?.state === "draining")
   );
 }
 
-function withPeerEvidence(
+export function withPeerEvidence(
   verdict: NodeVerdict,
   { policy, host, witnesses }: { policy: Cluster; host: HostEvidence; witnesses: readonly HostEvidence[] },
 ): NodeVerdict {
@@ -150,4 +150,4 @@ function servingStatus(facts: RuleFacts, owners: NodeVerdict[]): Status {
 }
 
 /** Distinguishes a host that only waits for its policy or first result from one that cannot join the cluster. */
-const awaitsVerdict = is("awaits-policy", "awaits-probe", "awaits-listener");
+const awaitsVerdict = is("awaits-policy", "awaits-probe", "awaits-listener", "awaits-worker");

@@ -1,4 +1,4 @@
-/** A service is what clients connect to: a port rule on its virtual IPs, or a group. See docs/reference/services.md. */
+/** A service is what clients connect to: a port rule on its virtual IPs, or a group. A worker is one too. See docs/reference/services.md. */
 import type { Fix } from "../fixes/fix.ts";
 import type { Message } from "../fleet/index.ts";
 import type { BackupState } from "../mscs/index.ts";
@@ -49,7 +49,7 @@ export type ServiceCause =
   | "certificate"
   /** Another machine has a virtual IP. */
   | "address-conflict"
-  /** A group is stopping, starting or moving. */
+  /** A group or worker is stopping, starting or moving. */
   | "transition"
   /** All clients are served, but a node that could take over is missing. */
   | "redundancy"
@@ -97,12 +97,14 @@ export interface ServiceIdentity {
   tier: "wlbs" | "mscs";
   /** The cluster or pair. */
   cluster: string;
-  /** The port rule or group. */
+  /** The port rule, worker or group. */
   name: string;
   /** For example "web port 80" or "sql on data". Released programs read it, so it keeps this form. Messages use `id`. */
   title: string;
   /** The ports of a port rule, for example "port 80". */
   ports?: string;
+  /** A unit that runs on one host of a cluster. It has no clients: `affectsClients` is about its work, and `share` names its host. */
+  isWorker?: true;
 }
 
 export interface ServiceStatus extends Fix {

@@ -1,11 +1,12 @@
-/** Finds the port rules that a command would leave without a working host. */
+/** Finds the port rules and workers that a command would leave without a working host. */
 import { defineMessages, render, serviceId } from "../fleet/index.ts";
 import { type WlbsVerb, wlbsCommand } from "../wlbs/commands.ts";
-import { commandedRules } from "../wlbs/query/target.ts";
+import { commandedRules, parseRuleTarget, workersOf } from "../wlbs/query/target.ts";
 import { BUCKET_COUNT, type PortRule, type WlbsPolicy, type WlbsStatus } from "../wlbs/types.ts";
-import { judgeHost } from "./host.ts";
-import { joinDetails } from "./nodes.ts";
+import { type HostEvidence, judgeHost } from "./host.ts";
+import { joinDetails, renderNode } from "./nodes.ts";
 import type { ServiceNode, StrandedService } from "./service.ts";
+import { workerHostVerdict } from "./worker-host.ts";
 
 interface HostCommand {
   verb: WlbsVerb;
@@ -31,20 +32,33 @@ export function strandedRules(
   const commanded = wlbsCommand(verb).stopsServing ? commandedRules(policy.rules, target) : [];
   return policy.rules
     .filter(({ name }) => commanded.includes(name))
-    .flatMap((rule) => {
-      const hosts = hostsOf(rule);
-      const leaving = hosts.filter(({ node, health }) => nodes.includes(node) && health !== "off");
-      const others = hosts.filter(({ node }) => !nodes.includes(node));
-      // A host that fails its probe counts while it has clients, because the probe may be wrong.
-      const isLoss = leaving.some(
-        ({ health, share }) => share > 0 || (health !== "fails" && health !== "lost"),
-      );
-      if (!isLoss || others.some(canServe)) return [];
-      return {
-        name: rule.name,
-        warning: render(say("stranded", serviceId(policy.cluster, rule.name), others)),
-      };
-    });
+    .flatMap((rule) => ifStranded({ cluster: policy.cluster, name: rule.name }, hostsOf(rule), nodes));
+}
+
+export function strandedWorkers(
+  policy: Pick<WlbsPolicy, "cluster" | "workers">,
+  { verb, target, nodes }: HostCommand,
+  hosts: readonly HostEvidence[],
+): StrandedService[] {
+  const selected = wlbsCommand(verb).stopsServing ? parseRuleTarget(target ?? "all") : null;
+  return (selected ? workersOf(policy, selected) : []).flatMap((worker) => {
+    const verdicts = hosts.map((host) => renderNode(workerHostVerdict(worker, host)));
+    return ifStranded({ cluster: policy.cluster, name: worker.name }, verdicts, nodes);
+  });
+}
+
+/** `nodes` are the hosts that get the command. */
+function ifStranded(
+  { cluster, name }: { cluster: string; name: string },
+  hosts: readonly ServiceNode[],
+  nodes: readonly string[],
+): StrandedService[] {
+  const leaving = hosts.filter(({ node, health }) => nodes.includes(node) && health !== "off");
+  const others = hosts.filter(({ node }) => !nodes.includes(node));
+  // A host that fails its probe counts while it has clients, because the probe may be wrong.
+  const isLoss = leaving.some(({ health, share }) => share > 0 || (health !== "fails" && health !== "lost"));
+  if (!isLoss || others.some(canServe)) return [];
+  return [{ name, warning: render(say("stranded", serviceId(cluster, name), others)) }];
 }
 
 /** One host's view of its cluster, without the controller. It has no evidence about a standby's probe. */

@@ -11,7 +11,7 @@ import { fitted, writeLine } from "../../terminal.ts";
 import { objectSyntax, type PairObject, parseObject } from "./object-argument.ts";
 import { commandText, resultText, waitForOperation } from "./wait.ts";
 
-interface CommandOptions {
+export interface CommandOptions {
   wait: boolean;
   deadline?: number;
   yes?: boolean;
@@ -67,7 +67,7 @@ function commandMode(verb: MscsVerb, { drain, failback }: CommandOptions): strin
   return verb === "resume" ? (failback ?? "none") : null;
 }
 
-async function runCommand(
+export async function runCommand(
   session: Session,
   verb: MscsVerb,
   { target, mode, given }: { target: PairObject; mode: string | null; given: CommandOptions },

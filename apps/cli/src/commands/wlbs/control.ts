@@ -17,7 +17,7 @@ export function addControlCommands(wlbs: Command, session: Session): void {
       .description(help)
       .argument("<cluster[:host]>", "a whole cluster or one of its hosts");
     if (about === "rule")
-      command.argument("<target>", "a port rule's name, all, all:PORT, VIP:PORT or [IPV6]:PORT");
+      command.argument("<target>", "a port rule's or worker's name, all, all:PORT, VIP:PORT or [IPV6]:PORT");
     if (stopsServing) command.option("--yes", "confirm that a service may be left without a host");
     if (verb === "drainstop")
       command.addOption(

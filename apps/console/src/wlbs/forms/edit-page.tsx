@@ -1,4 +1,4 @@
-/** Routes to the forms for clusters, hosts, virtual IPs and port rules. */
+/** Routes to the forms for clusters, hosts, virtual IPs, port rules and workers. */
 
 import { addressOf, rulesOf } from "@bulkhead/core/draft/cluster-edits";
 import { listAt, mapAt, plainAt } from "@bulkhead/core/draft/plain-data";
@@ -10,6 +10,7 @@ import { HostForm } from "./host-form.tsx";
 import { RemoveHostForm } from "./remove-host-form.tsx";
 import { RuleForm, WeightsForm } from "./rule-form.tsx";
 import { VipForm } from "./vip-form.tsx";
+import { WorkerForm } from "./worker-form.tsx";
 
 export function EditPage() {
   return (
@@ -51,6 +52,10 @@ function Form() {
       ) : (
         <RuleForm cluster={cluster} name={name} />
       );
+    }
+    case "worker": {
+      const name = findName(Object.keys(mapAt(written, "workers")), wanted ?? "");
+      return wanted && !name ? missing("worker") : <WorkerForm cluster={cluster} name={name} />;
     }
     default:
       return <ClusterForm name={cluster} />;

@@ -36,6 +36,7 @@ function useRuleForm(cluster: string, name: string | null) {
   return {
     form: useForm<RuleValues>({ defaultValues: before }),
     hosts: Object.keys(mapAt(written, "hosts")),
+    workers: Object.keys(mapAt(written, "workers")),
     vips: listAt(written, "vips").map(addressOf),
     others: entriesAt(rules).filter(([other]) => other !== name),
     withRule: (values: RuleValues) => {
@@ -47,7 +48,7 @@ function useRuleForm(cluster: string, name: string | null) {
 }
 
 export function RuleForm({ cluster, name }: { cluster: string; name: string | null }) {
-  const { form, hosts, vips, others, withRule, withoutRule } = useRuleForm(cluster, name);
+  const { form, hosts, vips, workers, others, withRule, withoutRule } = useRuleForm(cluster, name);
   const mode = form.watch("settings.mode");
   const isNew = name === null;
   const parent = ["wlbs", cluster, "rules"];
@@ -75,7 +76,12 @@ export function RuleForm({ cluster, name }: { cluster: string; name: string | nu
             }
       }
     >
-      <NameField parent={parent} name={name} example="https" others={others.map(([other]) => other)} />
+      <NameField
+        parent={parent}
+        name={name}
+        example="https"
+        others={[...others.map(([other]) => other), ...workers]}
+      />
       <PortFields others={others} />
       <FormSelect
         name="settings.vip"

@@ -157,7 +157,7 @@ function AddButton({ label, onClick }: { label: string; onClick(): void }) {
 }
 
 /** Shows weights or priorities, depending on the rule's mode. */
-export function LoadSection({ hosts }: { hosts: readonly string[] }) {
+export function LoadSection({ hosts, note }: { hosts: readonly string[]; note?: string | undefined }) {
   const { watch, getValues } = useFormContext<RuleValues>();
   const mode = watch("settings.mode");
   const isSingle = mode === "single";
@@ -177,7 +177,7 @@ export function LoadSection({ hosts }: { hosts: readonly string[] }) {
     return first === at || `${hosts[first]} has the same priority.`;
   };
   return (
-    <FormSection title={field.title} note={field.help}>
+    <FormSection title={field.title} note={note ?? field.help}>
       <div className="grid grid-cols-2 items-start gap-4 sm:grid-cols-3">
         {hosts.map((host, i) => (
           <FormText<RuleValues>

@@ -71,18 +71,33 @@ export function probesAt(rule: PlainMap): PlainMap[] {
   return listed.length > 0 ? listed : [mapAt(rule, "probe")];
 }
 
+const valueFor = (map: PlainMap, host: string): string =>
+  textAt(map, findName(Object.keys(map), host) ?? host);
+
+/** The priorities of a rule or worker, in the order of the hosts. */
+export function priorityValues(service: PlainMap, cluster: PlainMap): string[] {
+  return entriesAt(cluster, "hosts").map(
+    ([host, values]) => valueFor(mapAt(service, "priorities"), host) || textAt(values, "id"),
+  );
+}
+
+/** Undefined if the priorities are the host IDs. */
+export function prioritiesFile(values: readonly string[], cluster: PlainMap): PlainMap | undefined {
+  const hosts = entriesAt(cluster, "hosts");
+  const hasOwn = hosts.some(([, host], i) => Number(textAt(host, "id")) !== Number(values[i]));
+  return hasOwn ? Object.fromEntries(hosts.map(([host], i) => [host, Number(values[i])])) : undefined;
+}
+
 export function ruleValues(name: string, rule: PlainMap, cluster: PlainMap): RuleValues {
   const hosts = entriesAt(cluster, "hosts");
-  const listed = (field: string, host: string) =>
-    textAt(rule, field, findName(Object.keys(mapAt(rule, field)), host) ?? host);
   return {
     name,
     settings: toFormValues(ruleSettings, rule),
     probes: probesAt(rule).map(probeEntry),
     hasProbeList: plainAt(rule, "probes") !== undefined,
     hooks: mapsAt(rule, "hooks").map(hookEntry),
-    weights: hosts.map(([host]) => listed("weights", host) || String(defaultWeight)),
-    priorities: hosts.map(([host, values]) => listed("priorities", host) || textAt(values, "id")),
+    weights: hosts.map(([host]) => valueFor(mapAt(rule, "weights"), host) || String(defaultWeight)),
+    priorities: priorityValues(rule, cluster),
   };
 }
 
@@ -104,8 +119,6 @@ export function ruleFile(values: RuleValues, cluster: PlainMap): PlainMap {
   const { mode } = settings;
   const hosts = entriesAt(cluster, "hosts");
   const weights = hosts.map(([host], i) => [host, Number(values.weights[i])] as const);
-  const priorities = hosts.map(([host], i) => [host, Number(values.priorities[i])] as const);
-  const hasOwnPriorities = hosts.some(([, host], i) => Number(textAt(host, "id")) !== priorities[i]?.[1]);
   const probes = mode === "disabled" ? [] : probesFile(values.probes);
   const isList = probes.length > (values.hasProbeList ? 0 : 1);
   const hooks = values.hooks.map((hook) =>
@@ -120,7 +133,7 @@ export function ruleFile(values: RuleValues, cluster: PlainMap): PlainMap {
       mode === "multiple"
         ? unlessEmpty(Object.fromEntries(weights.filter(([, weight]) => weight !== defaultWeight)))
         : undefined,
-    priorities: mode === "single" && hasOwnPriorities ? Object.fromEntries(priorities) : undefined,
+    priorities: mode === "single" ? prioritiesFile(values.priorities, cluster) : undefined,
     probe: isList ? undefined : probes[0],
     probes: isList ? probes : undefined,
     hooks: hooks.length > 0 ? hooks : undefined,

@@ -16,6 +16,7 @@ import { mscsService } from "./mscs/service.ts";
 import { runValidation } from "./mscs/validate.ts";
 import { registerValidation } from "./mscs/validation-route.ts";
 import { closeOpenRequests } from "./wlbs/command-audit.ts";
+import { workerMover } from "./wlbs/move-worker.ts";
 import { unitsService } from "./wlbs/restart-unit.ts";
 import { wlbsService } from "./wlbs/service.ts";
 
@@ -69,9 +70,17 @@ export async function startCommands(
     pools,
     stopping: stop.signal,
   };
+  const front = {
+    ...base,
+    hub,
+    confirmations,
+    verifier,
+    rotations: keyRotation.rotations,
+    stopping: stop.signal,
+  };
   const services = {
-    wlbs: wlbsService({ ...base, hub, confirmations, verifier, rotations: keyRotation.rotations }),
-    units: unitsService({ ...base, hub, confirmations, readLogs }),
+    wlbs: { ...wlbsService(front), moveWorker: workerMover(front) },
+    units: unitsService({ ...front, readLogs }),
     mscs: mscsService(pairOptions),
   };
   return {

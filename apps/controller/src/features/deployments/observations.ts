@@ -5,7 +5,14 @@ import { render, verbatim } from "@bulkhead/core/fleet";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import { probeResult } from "@bulkhead/core/probes";
-import { judgeChange, judgeGroup, type Verdict } from "@bulkhead/core/services";
+import {
+  isRunningOn,
+  judgeChange,
+  judgeGroup,
+  judgeWorker,
+  type Verdict,
+  workerViewOf,
+} from "@bulkhead/core/services";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { LiveNode } from "../../base/reports/live-fleet.ts";
 import { bestView, nodeReports } from "../../base/reports/pair-reports.ts";
@@ -21,14 +28,15 @@ interface Timed extends Observation {
   isEarly?: boolean;
 }
 
-/** `name` is a port rule or group of `policy`. */
+/** `name` is a port rule, worker or group of `policy`. */
 export function observe(
   source: ReportSource,
   { node, policy, name }: { node: string; policy: NodePolicy; name: string },
 ): Timed {
   const found =
     policy.service === "wlbs"
-      ? observeRule(source, policy.wlbs, { node, name })
+      ? (observeRule(source, policy.wlbs, { node, name }) ??
+        observeWorker(source, policy.wlbs, { node, name }))
       : policy.service === "mscs" && observeGroup(source, policy.mscs, name);
   if (!found) throw new Error(`The policy of ${node} has no service ${name}.`);
   return found;
@@ -55,6 +63,31 @@ function observeRule(
   const earlier = host.status?.probeFailures?.find((each) => each.rule === name);
   const earlierFailure = earlier && verbatim(probeResult(earlier.text, rule));
   return { ...seen, state: health, isEarly: !isInEffect, isLeftOver, earlierFailure };
+}
+
+/** A host without a failure works only once the worker runs somewhere. */
+function observeWorker(
+  { live, now }: ReportSource,
+  policy: WlbsPolicy,
+  { node, name }: { node: string; name: string },
+): Timed | null {
+  const worker = policy.workers?.find((each) => each.name === name);
+  const hosts = hostEvidence(policy, live, now);
+  const host = hosts.find((each) => each.node === node);
+  if (!worker || !host) return null;
+  const verdict = judgeWorker(policy, worker, { hosts, now });
+  const own = verdict.nodes.find((each) => each.node === node);
+  const at = now - host.ageMs - delayMs(live.get(node));
+  const seen = { reason: own?.detail ?? null, isWorker: true as const, resources: [], at };
+  if (!own || own.health === "silent" || own.health === "lost") return { ...seen, state: "silent", at: now };
+  if (isStatusOutdated(live.get(node))) return { ...seen, state: "pending", reason: say("no-report") };
+  if (own.health === "off") return { ...seen, state: "off" };
+  const view = workerViewOf(worker, host);
+  if (!view) return { ...seen, state: "deferred" };
+  if (own.health === "fails" || view.failure) return { ...seen, state: "fails" };
+  return hosts.some((each) => isRunningOn(worker, each))
+    ? { ...seen, state: "works", reason: null }
+    : { ...seen, state: "pending", reason: verbatim(render(verdict.message).reason) };
 }
 
 /** How much longer than usual the node's last report took to be read, because the network or the controller was slow. */

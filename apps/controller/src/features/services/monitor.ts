@@ -5,6 +5,7 @@ import {
   groupIdentity,
   judgeGroup,
   judgeRule,
+  judgeWorker,
   missedReportsMs,
   nodesToCheck,
   ruleIdentity,
@@ -18,6 +19,7 @@ import {
   withOutside,
   withoutEvidence,
   withUses,
+  workerIdentity,
 } from "@bulkhead/core/services";
 import { overlaps, type WlbsPolicy } from "@bulkhead/core/wlbs";
 import { evaluating, type Failures } from "../../base/failures.ts";
@@ -158,6 +160,7 @@ export class ServiceMonitor {
     };
     return (
       services.some(({ heldSince, service }) => heldSince !== null || service.rootCause !== undefined) ||
+      services.some(({ own }) => own.interruption?.endedAt === null) ||
       nodes.some(hasClientFailure)
     );
   }
@@ -337,11 +340,17 @@ export class ServiceMonitor {
   }
 
   /** In the order of `identitiesOf`. */
-  #verdicts({ policy }: Place, now: number): Verdict[] {
+  #verdicts({ policy, services }: Place, now: number): Verdict[] {
     const { live } = this.#options;
     if ("rules" in policy) {
       const hosts = hostEvidence(policy, live, now);
-      return policy.rules.map((rule) => judgeRule(policy, rule, hosts));
+      const workers = (policy.workers ?? []).map((worker) => {
+        const previous = services.find(
+          ({ identity }) => identity.isWorker && identity.name === worker.name,
+        )?.own;
+        return judgeWorker(policy, worker, { hosts, previous, now });
+      });
+      return [...policy.rules.map((rule) => judgeRule(policy, rule, hosts)), ...workers];
     }
     const evidence = { ...pairEvidence(policy, live, now), waiting: this.#waiting };
     return policy.groups.map((group) => judgeGroup(policy, group, evidence));
@@ -361,7 +370,10 @@ function establishedUnderNewNames({ policy: before, services }: Place, after: Pl
 
 function identitiesOf({ policy }: Place): ServiceIdentity[] {
   return "rules" in policy
-    ? policy.rules.map((rule) => ruleIdentity(policy, rule))
+    ? [
+        ...policy.rules.map((rule) => ruleIdentity(policy, rule)),
+        ...(policy.workers ?? []).map((worker) => workerIdentity(policy.cluster, worker)),
+      ]
     : policy.groups.map((group) => groupIdentity(policy, group));
 }
 

@@ -62,6 +62,8 @@ function codeOf(service: Service, others: readonly Problem[], now: number): Prob
 function ruleCode(service: Service, others: readonly Problem[], now: number): ProblemCode | null {
   const { state, cause, nodes, since } = service;
   if (state === "off") return "service-off";
+  if (service.isWorker && cause === "split") return "worker-duplicated";
+  if (service.isWorker && cause === "resource-failed") return "service-at-risk";
   if (service.isNew && service.affectsClients) return "service-never-up";
   if (state === "down") return "service-down";
   if (cause === "unchecked") return "service-unchecked";
@@ -90,7 +92,10 @@ function groupCode({ state, cause, isPlanned, isNew, affectsClients }: Service):
   return state === "down" ? "service-down" : "service-degraded";
 }
 
-function missingNodes({ nodes }: Service): string[] {
+/** The nodes that a degraded service's problem is about. */
+function missingNodes({ nodes, isWorker, cause }: Service): string[] {
+  if (isWorker && (cause === "split" || cause === "resource-failed"))
+    return nodes.filter(({ share }) => share > 0).map(({ node }) => node);
   return nodes.filter(({ health }) => health !== "works" && health !== "off").map(({ node }) => node);
 }
 

@@ -79,6 +79,13 @@ export const hostCodes = {
     causes: "An admin disabled the rule.",
     fix: "Run `bulkhead wlbs enable CLUSTER:HOST PORT`.",
   },
+  "worker-disabled": {
+    title: "A worker is disabled on a host",
+    severity: "note",
+    impact: "The host does not run that worker, even if the other hosts fail.",
+    causes: "An admin drained or disabled the worker, or the controller stopped during a move.",
+    fix: "Run `bulkhead wlbs enable CLUSTER:HOST WORKER`.",
+  },
   "rule-draining": {
     title: "A port rule is draining on a host",
     severity: "note",

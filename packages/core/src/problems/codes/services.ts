@@ -5,7 +5,7 @@ export const serviceCodes = {
   "service-down": {
     title: "A service is down",
     severity: "error",
-    impact: "All new connections to the port rule or group fail.",
+    impact: "All new connections to the port rule or group fail, or no host runs the worker.",
     causes:
       "No host passes the health check or listens on the port, no host takes clients, or a group's node has failed.",
     fix: "The message names the cause. `bulkhead status` shows all services.",
@@ -21,7 +21,8 @@ export const serviceCodes = {
     title: "A service has lost redundancy",
     severity: "warn",
     impact: "None now. All clients are served.",
-    causes: "A standby host has no server or cannot join the cluster, or a group's new resource has failed.",
+    causes:
+      "A standby host has no server or cannot join the cluster, a group's new resource has failed, or a worker has failed on a host.",
     fix: "Repair the host or resource that the message names.",
     incident: "delayed",
   },
@@ -34,7 +35,7 @@ export const serviceCodes = {
     incident: "never",
   },
   "service-unknown": {
-    title: "The state of a port rule is unknown",
+    title: "The state of a port rule or worker is unknown",
     severity: "error",
     impact: "Unknown. No host is known to serve the rule, but hosts keep serving without the controller.",
     causes: "For 15 s, the hosts that take its clients have been down or unable to reach the controller.",
@@ -79,10 +80,17 @@ export const serviceCodes = {
     incident: "delayed",
   },
   "service-off": {
-    title: "A port rule is off",
+    title: "A port rule or worker is off",
     severity: "note",
-    impact: "All new connections to the rule's ports fail.",
-    causes: "An admin disabled the rule, or stopped or drained every host.",
+    impact: "All new connections to the rule's ports fail, or no host runs the worker.",
+    causes: "An admin disabled the rule or worker, or stopped or drained every host.",
     fix: "Run `bulkhead wlbs enable CLUSTER PORT` or `bulkhead wlbs start CLUSTER`.",
+  },
+  "worker-duplicated": {
+    title: "A worker runs on several hosts",
+    severity: "error",
+    impact: "Work may be done twice.",
+    causes: "The hosts don't hear each other, so each part of the cluster runs the worker.",
+    fix: "Repair the network between the hosts. Until then, run `bulkhead wlbs disable CLUSTER:HOST WORKER` for all but one of them.",
   },
 } satisfies CodeEntries;

@@ -94,6 +94,15 @@ export const hostTexts = {
   }),
   "rule-disabled": ruleOff,
   "rule-draining": ruleOff,
+  "worker-disabled": ({
+    cluster,
+    node: host,
+    rule,
+    target,
+  }: OfMember & Pick<RuleOff, "rule" | "target">) => ({
+    message: `${host} does not run ${serviceId(cluster, rule)}: the worker is disabled there.`,
+    ...fixTo("enable it", { kind: "rule", verb: "enable", cluster, host, rule, target }),
+  }),
   "probe-pending": (rule: OfRule) => ({
     message: `${effect(rule)} its health probe has no result yet.`,
     fix: "Wait for the first result, which takes at most the probe's period plus its timeout.",

@@ -1,9 +1,16 @@
-/** Restarts the server of a port rule, and waits until the host's checks pass again. */
+/** Restarts the server of a port rule or a worker, and waits until the host's checks pass again. */
 import type { Actor, CommandOutcome, RestartRequest, UnitsContext } from "@bulkhead/api";
 import { unconfirmedText } from "@bulkhead/core/evidence";
 import { serverUnits, unitRestarts } from "@bulkhead/core/fields";
 import { formatList, fullUnitName } from "@bulkhead/core/fleet";
-import { judgeUnit, refuseRestart, type UnitVerdict } from "@bulkhead/core/services";
+import {
+  judgeUnit,
+  refuseRestart,
+  refuseWorkerRestart,
+  type Service,
+  type UnitVerdict,
+  workerHostOf,
+} from "@bulkhead/core/services";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { CommandResult } from "@bulkhead/protocol";
 import type { Base } from "../../../base/feature.ts";
@@ -13,8 +20,16 @@ import { readServerLog } from "../../services/server-log.ts";
 import { auditRefusals, outcomeOf } from "../outcomes.ts";
 import { logRequest } from "./command-audit.ts";
 import { resolveTargets } from "./service.ts";
+import {
+  type PlacedWorker,
+  poll,
+  type WorkerSources,
+  withState,
+  workerService,
+  workerViews,
+} from "./worker-reports.ts";
 
-type Options = Base & Pick<NodesFeature, "hub" | "confirmations" | "readLogs">;
+type Options = Base & WorkerSources & Pick<NodesFeature, "hub" | "confirmations" | "readLogs">;
 
 interface Server {
   policy: WlbsPolicy;
@@ -38,13 +53,16 @@ async function restart(options: Options, actor: Actor, request: RestartRequest) 
   const { policy } = place;
   const args = { cluster: policy.cluster, unit: fullUnitName(request.unit) };
   const { cluster, unit } = args;
-  const known = serverUnits(policy);
+  const host = request.host === null ? null : (place.nodes[0] ?? null);
+  const worker = policy.workers?.find((each) => each.unit === unit);
+  const service = worker && workerService(options, { policy, worker });
+  if (worker && service) return await restartWorker(options, actor, { policy, worker, service, host });
+  const known = [...serverUnits(policy), ...(policy.workers ?? []).map((each) => each.unit)];
   if (!known.includes(unit))
     return {
       missing: `Unit ${unit} of ${cluster}`,
-      cure: `Only the unit of a port rule can be restarted. The fleet file names ${formatList(known) || "none"}.`,
+      cure: `Only the unit of a port rule or worker can be restarted. The fleet file names ${formatList(known) || "none"}.`,
     };
-  const host = request.host === null ? null : (place.nodes[0] ?? null);
   const targets = verdictsOf(options, { policy, unit }).filter(({ node, failures }) =>
     host === null ? failures.length > 0 : node === host,
   );
@@ -84,22 +102,70 @@ async function restart(options: Options, actor: Actor, request: RestartRequest) 
   return outcomes;
 }
 
+async function restartWorker(
+  options: Options,
+  actor: Actor,
+  { service, host, ...placed }: PlacedWorker & { service: Service; host: string | null },
+): ReturnType<UnitsContext["restart"]> {
+  const { cluster } = service;
+  const { unit } = placed.worker;
+  const args = { cluster, unit };
+  const refusal = refuseWorkerRestart(service, host);
+  if (refusal) {
+    await auditRefusals(options, actor, {
+      action,
+      kind: "wlbs-cluster",
+      name: cluster,
+      args,
+      refusals: [refusal],
+    });
+    return { refusals: [refusal] };
+  }
+  const node = workerHostOf(service) ?? "";
+  const logAnswer = await logRequest(options, actor, { action, nodes: [node], args });
+  const isRunning = (): true | null => workerViews(options, placed).get(node)?.phase === "running" || null;
+  const result: Result =
+    (await sendRestart(options, { node, unit })) ??
+    ((await poll(options, startMs, isRunning))
+      ? { code: "ok", message: `Restarted ${unit}. It is running.` }
+      : withState(options, placed, {
+          code: "failed",
+          message: `Restarted ${unit}, but it is not running there.`,
+        }));
+  await logAnswer(node, result);
+  return [{ ...outcomeOf(node, result), ...(result.isUnconfirmed && { isUnconfirmed: true }) }];
+}
+
 function verdictsOf({ live, clock }: Options, { policy, unit }: Server): UnitVerdict[] {
   return hostEvidence(policy, live, clock.nowMs()).map((host) => judgeUnit(policy, unit, host));
 }
 
 type Result = CommandResult & Pick<CommandOutcome, "isUnconfirmed">;
 
-async function restartOn(options: Options, server: Server, node: string): Promise<Result> {
-  const { hub, live, confirmations, clock } = options;
-  const { unit } = server;
+const unconfirmedOn = (node: string): Result => ({
+  code: "timeout",
+  message: unconfirmedText(node),
+  isUnconfirmed: true,
+});
+
+/** Null once the unit has restarted, and the host has reported since. */
+async function sendRestart(
+  { hub, live, confirmations }: Options,
+  { node, unit }: { node: string; unit: string },
+): Promise<Result | null> {
   if (!hub.isOnline(node)) return { code: "failed", message: `${node} is not connected to the controller.` };
   if (!live.get(node)?.inventory?.understands?.includes(unitRestarts))
     return { code: "refused", message: `The agent on ${node} cannot restart units. Update it.` };
   const result = await hub.command({ node, verb: "node.restartUnit", args: { unit }, timeoutMs });
   if (result.code !== "ok") return result;
-  const unconfirmed = { code: "timeout", message: unconfirmedText(node), isUnconfirmed: true } as const;
-  if ((await confirmations.observe(node, "health")).state !== "done") return unconfirmed;
+  return (await confirmations.observe(node, "health")).state === "done" ? null : unconfirmedOn(node);
+}
+
+async function restartOn(options: Options, server: Server, node: string): Promise<Result> {
+  const { clock } = options;
+  const { unit } = server;
+  const failure = await sendRestart(options, { node, unit });
+  if (failure) return failure;
   const deadline = clock.monotonicMs() + startMs;
   for (;;) {
     const {
@@ -113,7 +179,7 @@ async function restartOn(options: Options, server: Server, node: string): Promis
     if (failures.length === 0 && !isUnknown) return { code: "ok", message: `Restarted ${unit}. ${checks}` };
     if (clock.monotonicMs() >= deadline)
       return failures.length === 0
-        ? unconfirmed
+        ? unconfirmedOn(node)
         : { code: "failed", message: `Restarted ${unit}, but it still fails (${failures.join("; ")}).` };
     await new Promise<void>((resolve) => clock.after(pollMs, resolve));
   }

@@ -37,7 +37,7 @@ export interface WlbsServiceOptions extends WlbsAuditOptions, WarningSources {
   rotations: Pick<KeyRotations, "rotate">;
 }
 
-export function wlbsService(options: WlbsServiceOptions): ApiContext["wlbs"] {
+export function wlbsService(options: WlbsServiceOptions): Omit<ApiContext["wlbs"], "moveWorker"> {
   const { fleetCache, live, clock } = options;
   return {
     command: (actor, order) => command(options, actor, order),
@@ -85,7 +85,11 @@ interface Targets {
   nodes: string[];
 }
 
-async function command(options: WlbsServiceOptions, actor: Actor, order: WlbsCommandRequest) {
+export async function command(
+  options: WlbsServiceOptions,
+  actor: Actor,
+  order: WlbsCommandRequest,
+): ReturnType<ApiContext["wlbs"]["command"]> {
   const action = `wlbs.${order.verb}` as const;
   const name = order.host ?? order.cluster;
   const place = resolveTargets(options.fleetCache, order.cluster, order.host);

@@ -1,6 +1,6 @@
-/** Warns about a command that would leave a port rule without a working host. */
+/** Warns about a command that would leave a port rule or worker without a working host. */
 import type { WlbsCommandRequest } from "@bulkhead/api";
-import { judgeRule, renderNode, strandedRules } from "@bulkhead/core/services";
+import { judgeRule, renderNode, strandedRules, strandedWorkers } from "@bulkhead/core/services";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { Base } from "../../../base/feature.ts";
 import { hostEvidence } from "../../services/evidence.ts";
@@ -26,5 +26,6 @@ export function commandWarnings(
       return failing && host.health !== "off" ? failing : renderNode(host);
     });
   });
-  return warningsWithUsers(fleetCache, policy.cluster, stranded);
+  const workers = strandedWorkers(policy, { verb, target, nodes }, hosts);
+  return warningsWithUsers(fleetCache, policy.cluster, [...stranded, ...workers]);
 }

@@ -134,3 +134,14 @@ function ruleProblem(cluster: Cluster, { node, status }: Host, rule: WlbsRule): 
     evidence: view.healthText ? [probeResult(view.healthText, rule)] : [],
   });
 }
+
+/** The workers that an admin has drained or disabled on a host. */
+export function workerProblems(cluster: Cluster, { node, status }: WlbsHostSnapshot): Problem[] {
+  return (status?.workers ?? [])
+    .filter(({ state }) => state !== "enabled")
+    .map(({ name }) => {
+      const target = formatRuleTarget({ vip: null, port: null, worker: name });
+      const args = { cluster: cluster.name, node, rule: name, target };
+      return creatorFor(cluster, node)("worker-disabled", `worker ${name}`, { args });
+    });
+}

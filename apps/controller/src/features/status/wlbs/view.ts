@@ -17,7 +17,7 @@ import { clusterFindings } from "./findings.ts";
 import { heartbeatCells } from "./heartbeats.ts";
 import { mergedHistory } from "./history.ts";
 import { withoutPlannedSilence } from "./lone-host.ts";
-import { findingProblem, hostProblem, keepalivedProblems, ruleProblems } from "./problems.ts";
+import { findingProblem, hostProblem, keepalivedProblems, ruleProblems, workerProblems } from "./problems.ts";
 import { splitFinding, splitSummary } from "./split.ts";
 import { newestTables, ruleViews, tablesOf } from "./tables.ts";
 
@@ -55,7 +55,7 @@ export function wlbsView(input: WlbsViewInput): WlbsView {
       ? null
       : (live.get(host.node)?.lastSeenAt ?? storedLastSeenAt?.(host.node) ?? null);
     const problem = hostProblem(cluster, host, { now, lastSeenAt });
-    if (!problem) return ruleProblems(cluster, host);
+    if (!problem) return [...ruleProblems(cluster, host), ...workerProblems(cluster, host)];
     sentences.push(messageWithAge(problem, now), problem.fix);
     return problem;
   });
@@ -98,6 +98,7 @@ function clusterView(
     needs: modeRequirements(policy),
     heartbeat: { ...heartbeat, group, port },
     rules: ruleViews(maskedPolicy(policy), newest),
+    ...(policy.workers && { workers: policy.workers }),
     state: split ? "split" : worstState(hosts),
     hosts: hosts.map(hostView),
     epoch: newest?.epoch ?? null,

@@ -1,0 +1,166 @@
+/** Moves a worker: drains it on the hosts that must not get it, and enables it there again as soon as another host is elected. */
+import type { Actor, ApiContext, CommandOutcome, WorkerMoveRequest } from "@bulkhead/api";
+import { findName, formatList, shellLine } from "@bulkhead/core/fleet";
+import { handoverMaxMs, refuseWorkerMove, serviceId, workerHostOf } from "@bulkhead/core/services";
+import { formatRuleTarget } from "@bulkhead/core/wlbs";
+import type { CommandResult } from "@bulkhead/protocol";
+import { auditCommand, auditRefusals, outcomeOf } from "../outcomes.ts";
+import { command, resolveTargets, type WlbsServiceOptions } from "./service.ts";
+import {
+  type PlacedWorker,
+  poll,
+  type WorkerSources,
+  withState,
+  workerService,
+  workerViews,
+} from "./worker-reports.ts";
+
+type Options = WlbsServiceOptions & WorkerSources;
+type MoveWorker = ApiContext["wlbs"]["moveWorker"];
+
+interface Move extends PlacedWorker {
+  actor: Actor;
+  from: string;
+  to: string | null;
+}
+
+const isDone = ({ code }: Pick<CommandOutcome, "code">): boolean => code === "ok" || code === "already";
+
+const action = "wlbs.move-worker";
+/** The hosts have confirmed the drain by then, and converge within a second. */
+const electionMs = 10_000;
+/** HTTP clients give up after five minutes. The hosts continue the handover. */
+const responseMaxMs = 200_000;
+
+export function workerMover(options: Options): MoveWorker {
+  /** Two moves at once could drain the worker on every host. */
+  const queues = new Map<string, Promise<unknown>>();
+  return async (actor, request) => {
+    const key = serviceId(request.cluster, request.worker).toLowerCase();
+    const run = (): ReturnType<MoveWorker> => moveWorker(options, actor, request);
+    const result = (queues.get(key) ?? Promise.resolve()).then(run, run);
+    queues.set(key, result);
+    try {
+      return await result;
+    } finally {
+      if (queues.get(key) === result) queues.delete(key);
+    }
+  };
+}
+
+async function moveWorker(
+  options: Options,
+  actor: Actor,
+  request: WorkerMoveRequest,
+): ReturnType<MoveWorker> {
+  const place = resolveTargets(options.fleetCache, request.cluster, request.to);
+  if ("missing" in place) return place;
+  const { policy } = place;
+  const { cluster, workers = [] } = policy;
+  const names = workers.map(({ name }) => name);
+  const worker = workers.find(({ name }) => name === findName(names, request.worker));
+  const service = worker && workerService(options, { policy, worker });
+  if (!worker || !service)
+    return {
+      missing: `worker ${request.worker} in ${cluster}`,
+      cure: `The fleet file names ${formatList(names) || "none"}.`,
+    };
+  const to = request.to === null ? null : (place.nodes[0] ?? null);
+  const args = { cluster, worker: worker.name, ...(to !== null && { to }) };
+  const entry = { action, kind: "wlbs-cluster", name: cluster, args };
+  const refusal = refuseWorkerMove(service, worker, to);
+  if (refusal) {
+    await auditRefusals(options, actor, { ...entry, refusals: [refusal] });
+    return { refusals: [refusal] };
+  }
+  const from = workerHostOf(service) ?? "";
+  const result: CommandResult =
+    from === to
+      ? { code: "already", message: `${service.id} is already running on ${to}.` }
+      : await handOver(options, { policy, worker, actor, from, to });
+  await auditCommand(options, actor, { ...entry, result });
+  return outcomeOf(workerHostOf(workerService(options, { policy, worker }) ?? service) ?? to ?? from, result);
+}
+
+async function handOver(options: Options, move: Move): Promise<CommandResult> {
+  const drained: string[] = [];
+  const [election] = await Promise.allSettled([elect(options, move, drained)]);
+  const stuck = await enableAgain(options, move, drained);
+  if (election.status === "rejected") throw election.reason;
+  const result =
+    typeof election.value === "string" ? await awaitStart(options, move, election.value) : election.value;
+  if (stuck.length === 0) return result;
+  const enable = shellLine(["wlbs", "enable", `${move.policy.cluster}:${stuck[0]}`, move.worker.name]);
+  return {
+    code: "failed",
+    message: `${result.message} It may still be disabled on ${formatList(stuck)}. To enable it, run: bulkhead ${enable}`,
+  };
+}
+
+/** Returns the elected host, or why there is none. Adds each host that may have taken the drain to `drained`. */
+async function elect(options: Options, move: Move, drained: string[]): Promise<string | CommandResult> {
+  const { policy, worker, from, to } = move;
+  const isOpen = ({ node, health }: { node: string; health: string }): boolean =>
+    to !== null && node !== to && node !== from && (health === "works" || health === "fails");
+  const bystanders = (workerService(options, move)?.nodes ?? []).filter(isOpen).map(({ node }) => node);
+  // The worker's host is last, so that the worker moves only once.
+  for (const nodes of [bystanders, [from]]) {
+    const answers = await Promise.all(nodes.map((node) => send(options, move, { verb: "drain", node })));
+    drained.push(
+      ...nodes.filter((_, index) => answers[index]?.code === "ok" || answers[index]?.code === "timeout"),
+    );
+    const index = answers.findIndex((answer) => !isDone(answer));
+    if (index >= 0) {
+      const message = `Could not drain ${serviceId(policy.cluster, worker.name)} on ${nodes[index]}: ${answers[index]?.message}`;
+      return { code: "failed", message };
+    }
+  }
+  const elected = await poll(options, electionMs, () => {
+    const views = [...workerViews(options, move)];
+    return views.find(([node, { owner }]) => node === owner && node !== from)?.[0] ?? null;
+  });
+  return (
+    elected ?? withState(options, move, { code: "timeout", message: "The hosts elected no other host." })
+  );
+}
+
+/** Returns the hosts that did not confirm. The worker stays where it is, because it has no failback. */
+async function enableAgain(options: Options, move: Move, nodes: readonly string[]): Promise<string[]> {
+  const answers = await Promise.allSettled(
+    nodes.map((node) => send(options, move, { verb: "enable", node })),
+  );
+  return nodes.filter((_, index) => answers[index]?.status !== "fulfilled" || !isDone(answers[index].value));
+}
+
+async function awaitStart(options: Options, move: Move, elected: string): Promise<CommandResult> {
+  const { policy, worker, from, to } = move;
+  const id = serviceId(policy.cluster, worker.name);
+  const phase = await poll(options, Math.min(handoverMaxMs(worker), responseMaxMs), () => {
+    const view = workerViews(options, move).get(elected);
+    if (view?.phase === "running") return "running";
+    return view && (view.phase === "failed" || view.owner !== elected) ? "failed" : null;
+  });
+  if (phase === "running")
+    return to === null || to === elected
+      ? { code: "ok", message: `Moved ${id} from ${from} to ${elected}. It is running there.` }
+      : { code: "failed", message: `The hosts moved ${id} from ${from} to ${elected} instead of ${to}.` };
+  return withState(
+    options,
+    move,
+    phase === null
+      ? { code: "timeout", message: `${elected} has not reported ${id} running.` }
+      : { code: "failed", message: `${id} did not start on ${elected}.` },
+  );
+}
+
+async function send(
+  options: Options,
+  { actor, policy, worker }: Move,
+  { verb, node }: { verb: "drain" | "enable"; node: string },
+): Promise<Pick<CommandOutcome, "code" | "message">> {
+  const target = formatRuleTarget({ vip: null, port: null, worker: worker.name });
+  const order = { cluster: policy.cluster, host: node, verb, target, deadlineS: null, confirm: true };
+  const answer = await command(options, actor, order);
+  const [outcome] = Array.isArray(answer) ? answer : [];
+  return outcome ?? { code: "not-found", message: `${node} is no longer in ${policy.cluster}.` };
+}
