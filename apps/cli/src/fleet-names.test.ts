@@ -81,7 +81,10 @@ describe.each(inputs.filter(({ takes, path }) => takes && !/^(lab|audit) /.test(
     const placeholder = placeholderOf(input);
     const sample = (other: typeof input, ownKind: ObjectKind): string => {
       // Only a worker can move to a host.
-      const [kind] = path === "move" && ownKind === "host" ? ["worker" as const] : (nameInputOf(command, other)?.kinds ?? []);
+      const [kind] =
+        path === "move" && ownKind === "host"
+          ? ["worker" as const]
+          : (nameInputOf(command, other)?.kinds ?? []);
       return other.argChoices?.[0] ?? (kind && kind !== "node" ? full[kind] : "1m");
     };
     const wordsWith = (text: string, kind: ObjectKind): string[] => [

@@ -27,6 +27,7 @@ const fleet = {
         { node: "web-2", hostId: 2 },
       ],
       rules: [rule("http", 80), rule("dns-tcp", 53), rule("dns-udp", 53)],
+      workers: [{ name: "jobs" }],
     },
   ],
   mscs: [

@@ -1,7 +1,7 @@
 /** Move, Restart and Logs, at the top of a service's page. */
 
 import { type FleetSnapshot } from "@bulkhead/api";
-import { type Service, workerHostOf } from "@bulkhead/core/services";
+import { refuseWorkerRestart, type Service, workerHostOf } from "@bulkhead/core/services";
 import { RotateCw } from "lucide-react";
 import { useContext } from "react";
 import { ActionButton } from "../actions/action-button.tsx";
@@ -70,7 +70,7 @@ export function RestartButton({ service, host }: { service: Service; host: strin
   const hasTarget = host !== null || nodes.some(({ health }) => health === "fails");
   const noFailure = hasTarget ? null : "No host is failing. Restart one host at a time, under Members.";
   const workerHost = service.isWorker ? workerHostOf(service) : null;
-  const notRunning = workerHost === null ? "No host is running it. The hosts retry automatically." : null;
+  const notRunning = refuseWorkerRestart(service, null)?.message ?? null;
   const noTarget = service.isWorker ? notRunning : noFailure;
   return (
     <ActionButton

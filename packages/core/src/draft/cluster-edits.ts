@@ -55,7 +55,9 @@ export function withoutHost(cluster: PlainMap, name: string): PlainMap {
       ? rule
       : setAt(rule, [field], unlessEmpty(Object.fromEntries(others)));
   };
-  return withServices(setAt(cluster, ["hosts", name], undefined), (rule) => hostMaps.reduce(withoutName, rule));
+  return withServices(setAt(cluster, ["hosts", name], undefined), (rule) =>
+    hostMaps.reduce(withoutName, rule),
+  );
 }
 
 /** The rules that have a weight or priority for the host. */

@@ -1,9 +1,10 @@
 /** Describes an audit event as a sentence, for the audit log and an incident's timeline. */
-import { parseRuleTarget } from "../wlbs/query/target.ts";
+
 import { type AuditEvent, requestedSuffix, shortenIds } from "../audit/index.ts";
 import { shortHash } from "../format/format.ts";
 import { mscsVerbs, pairCommandSpec } from "../mscs/commands/table.ts";
 import type { WlbsActionVerb } from "../wlbs/index.ts";
+import { parseRuleTarget } from "../wlbs/query/target.ts";
 
 /** The infinitive and the past tense. `%` marks the object; without it, the object comes last, unless the phrase ends in a period. */
 type Phrase = readonly [todo: string, done: string];

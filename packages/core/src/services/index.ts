@@ -30,5 +30,5 @@ export { judgeUnit, refuseRestart, type UnitVerdict, unitFix, unitOf } from "./u
 export { unknownNode } from "./unreported.ts";
 export { linksOf, withUses } from "./uses.ts";
 export { handoverMaxMs, judgeWorker, workerIdentity } from "./worker.ts";
-export { refuseWorkerMove, refuseWorkerRestart, workerHostOf } from "./worker-commands.ts";
+export { hostsToRetry, refuseWorkerMove, refuseWorkerRestart, workerHostOf } from "./worker-commands.ts";
 export { isRunningOn, isUnfit, workerHostVerdict, workerViewOf } from "./worker-host.ts";

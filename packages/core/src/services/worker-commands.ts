@@ -40,6 +40,12 @@ export function workerHostOf({ nodes }: Pick<Service, "nodes">): string | null {
   return owner?.health === "works" && !other ? owner.node : null;
 }
 
+/** The hosts on which a restart ends the wait for the next retry. */
+export function hostsToRetry({ nodes, state }: Service, host: string | null): string[] {
+  const failing = state === "down" ? nodes.filter(({ health }) => health === "fails") : [];
+  return failing.map(({ node }) => node).filter((node) => host === null || node === host);
+}
+
 /** Null if the move may begin. Without `to`, the hosts choose by priority. */
 export function refuseWorkerMove(service: Service, worker: WorkerPolicy, to: string | null): Refusal | null {
   const owner = workerHostOf(service);
@@ -52,9 +58,10 @@ export function refuseWorkerMove(service: Service, worker: WorkerPolicy, to: str
     : render(say("no-target", service, to, targets));
 }
 
-/** Null if the restart may begin. Without `host`, it is on the worker's host. */
+/** Null if the restart may begin. Without `host`, it is on the worker's host, or on all where it has failed. */
 export function refuseWorkerRestart(service: Service, host: string | null): Refusal | null {
   const owner = workerHostOf(service);
-  if (owner === null) return render(say("not-running", service));
+  if (owner === null)
+    return hostsToRetry(service, host).length > 0 ? null : render(say("not-running", service));
   return host === null || host === owner ? null : render(say("other-host", service, host, owner));
 }

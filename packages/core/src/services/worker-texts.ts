@@ -86,7 +86,7 @@ function progressText(facts: WorkerFacts): string {
     : "no host has started it yet";
 }
 
-function repairFix({ cluster, worker, views }: WorkerFacts, hosts: NodeVerdict[]): Fix | string {
+function repairFix({ cluster, worker, nodes, views }: WorkerFacts, hosts: NodeVerdict[]): Fix | string {
   const failed = hosts.filter(
     ({ node }) => views.get(node)?.failure || views.get(node)?.phase === "starting",
   );
@@ -94,8 +94,13 @@ function repairFix({ cluster, worker, views }: WorkerFacts, hosts: NodeVerdict[]
   if (missing.length > 0)
     return `Install ${worker.unit} on ${names(missing)}, and run systemctl daemon-reload there.`;
   const [first] = failed;
-  if (first)
-    return fixWith`${{ kind: "unitLog", node: first.node, unit: workerLogUnit(worker) }} to find the cause. The hosts retry automatically.`;
+  if (first) {
+    const log = { kind: "unitLog", node: first.node, unit: workerLogUnit(worker) } as const;
+    const restart = { kind: "restartUnit", cluster, unit: worker.unit, host: null } as const;
+    return having(nodes, "works").length > 0
+      ? fixTo("find the cause", log)
+      : fixWith`To find the cause, ${log}. The hosts retry automatically. To retry now, ${restart}.`;
+  }
   return hosts.some(({ health }) => health === "lost" || health === "silent")
     ? agentFix
     : heartbeatFix(cluster);

@@ -118,7 +118,9 @@ function failedStatus(facts: WorkerFacts): Status {
   const { nodes } = facts;
   const failing = having(nodes, "fails");
   const hasCandidate = having(nodes, "works", "pending").length > 0;
-  const hasSuccessor = [...facts.views.values()].some(({ phase }) => phase === "waiting" || phase === "starting");
+  const hasSuccessor = [...facts.views.values()].some(
+    ({ phase }) => phase === "waiting" || phase === "starting",
+  );
   if (!hasSuccessor && failing.some(is("minority"))) return down("no-quorum", say("minority", facts));
   if (!hasCandidate && failing.length > 0) return down("hosts-failing", say("all-fail", facts));
   const cause = having(nodes, "lost").length > 0 ? "node-lost" : "hosts-failing";

@@ -164,7 +164,7 @@ const accessCodes = {
   "B-node-reports": "A machine that is still reporting is replaced only on explicit request.",
   "B-risk": "Only a risk can be accepted, not a current problem.",
   "B-worker-command":
-    "A worker is moved or restarted only while it runs, and moved only to a host that can keep it.",
+    "A worker is moved only to a host that can keep it, and restarted only where it runs or has failed.",
   "B-restart-unit": "A unit is restarted only where it fails, unless you name the host and confirm.",
   "B-node-logs": "Logs can be read only from a connected node whose agent supports it.",
   "B-node-replaced": "A machine that was replaced cannot reconnect.",

@@ -4,6 +4,7 @@ import { unconfirmedText } from "@bulkhead/core/evidence";
 import { serverUnits, unitRestarts } from "@bulkhead/core/fields";
 import { formatList, fullUnitName } from "@bulkhead/core/fleet";
 import {
+  hostsToRetry,
   judgeUnit,
   refuseRestart,
   refuseWorkerRestart,
@@ -11,13 +12,13 @@ import {
   type UnitVerdict,
   workerHostOf,
 } from "@bulkhead/core/services";
-import type { WlbsPolicy } from "@bulkhead/core/wlbs";
+import { formatRuleTarget, type WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { CommandResult } from "@bulkhead/protocol";
 import type { Base } from "../../../base/feature.ts";
 import type { NodesFeature } from "../../nodes/feature.ts";
 import { hostEvidence } from "../../services/evidence.ts";
 import { readServerLog } from "../../services/server-log.ts";
-import { auditRefusals, outcomeOf } from "../outcomes.ts";
+import { auditRefusals, isDone, outcomeOf } from "../outcomes.ts";
 import { logRequest } from "./command-audit.ts";
 import { resolveTargets } from "./service.ts";
 import {
@@ -41,6 +42,8 @@ const action = "node.restart-unit";
 const timeoutMs = 130_000;
 /** systemd can report a server as started before it listens. */
 const startMs = 10_000;
+/** After a failure, a worker counts as running only once it has been active for 10 s. */
+const workerStartMs = 20_000;
 const pollMs = 250;
 
 export function unitsService(options: Options): UnitsContext {
@@ -108,8 +111,7 @@ async function restartWorker(
   { service, host, ...placed }: PlacedWorker & { service: Service; host: string | null },
 ): ReturnType<UnitsContext["restart"]> {
   const { cluster } = service;
-  const { unit } = placed.worker;
-  const args = { cluster, unit };
+  const args = { cluster, unit: placed.worker.unit };
   const refusal = refuseWorkerRestart(service, host);
   if (refusal) {
     await auditRefusals(options, actor, {
@@ -121,19 +123,43 @@ async function restartWorker(
     });
     return { refusals: [refusal] };
   }
-  const node = workerHostOf(service) ?? "";
-  const logAnswer = await logRequest(options, actor, { action, nodes: [node], args });
-  const isRunning = (): true | null => workerViews(options, placed).get(node)?.phase === "running" || null;
-  const result: Result =
-    (await sendRestart(options, { node, unit })) ??
-    ((await poll(options, startMs, isRunning))
-      ? { code: "ok", message: `Restarted ${unit}. It is running.` }
-      : withState(options, placed, {
-          code: "failed",
-          message: `Restarted ${unit}, but it is not running there.`,
-        }));
-  await logAnswer(node, result);
-  return [{ ...outcomeOf(node, result), ...(result.isUnconfirmed && { isUnconfirmed: true }) }];
+  const owner = workerHostOf(service);
+  const nodes = owner === null ? hostsToRetry(service, host) : [owner];
+  const logAnswer = await logRequest(options, actor, { action, nodes, args });
+  const target = formatRuleTarget({ vip: null, port: null, worker: placed.worker.name });
+  // Enabling a worker ends the host's wait for its next retry.
+  const retry = async (node: string): Promise<Result | null> => {
+    const result = await options.hub.command({
+      node,
+      verb: "wlbs.enable",
+      args: { target },
+      timeoutMs: startMs,
+    });
+    return isDone(result) ? null : result;
+  };
+  const failures = await Promise.all(
+    nodes.map((node) => (owner === null ? retry(node) : sendRestart(options, { node, unit: args.unit }))),
+  );
+  const started = failures.includes(null) ? await awaitWorker(options, placed) : null;
+  return await Promise.all(
+    nodes.map(async (node, index) => {
+      const result: Result = failures[index] ?? started ?? unconfirmedOn(node);
+      await logAnswer(node, result);
+      return { ...outcomeOf(node, result), ...(result.isUnconfirmed && { isUnconfirmed: true as const }) };
+    }),
+  );
+}
+
+async function awaitWorker(options: Options, placed: PlacedWorker): Promise<Result> {
+  const { unit } = placed.worker;
+  const host = await poll(
+    options,
+    workerStartMs,
+    () => [...workerViews(options, placed)].find(([, { phase }]) => phase === "running")?.[0] ?? null,
+  );
+  return host === null
+    ? withState(options, placed, { code: "failed", message: `Restarted ${unit}, but it is not running.` })
+    : { code: "ok", message: `Restarted ${unit}. It is running on ${host}.` };
 }
 
 function verdictsOf({ live, clock }: Options, { policy, unit }: Server): UnitVerdict[] {

@@ -18,7 +18,7 @@ import { noObservers } from "../../../testing/no-observers.ts";
 import { memberView, ruleView, wlbsStatus } from "../../../testing/statuses.ts";
 import { ServiceMonitor } from "../monitor.ts";
 
-function setUp(policy: object, newIds: string[] = []) {
+export function setUp(policy: object, newIds: string[] = []) {
   const clock = new ManualClock();
   const feed = new ChangeFeed(clock);
   const live = new LiveFleet(clock, feed);
