@@ -14,13 +14,12 @@ export function addMove(program: Command, session: Session): void {
   const move = program
     .command("move")
     .description("move a group to the other node of its pair, or a worker to another host")
-    .argument("<service>", "a group, such as sql or data/sql, or a worker, such as web/jobs");
+    .argument("<service>", "a group, such as sql or data/sql, or a worker, such as web/jobs")
+    .hook("preAction", ({ args: [name = ""] }) => requireMovable(session, name));
   addVerb(move, session, "move");
   move.action(async (name: string, given: CommandOptions) => {
-    const all = await loadNames(session);
-    const [found] = resolveName(all, name, ["group", "worker"]);
+    const [found] = resolveName(await loadNames(session), name, ["group", "worker"]);
     if (found?.kind === "worker") return await moveWorker(session, found, given);
-    if (found === undefined) refuseImmovable(all, name);
     await runCommand(session, "move", { target: parseObject(name, ["group"]), mode: null, given });
   });
 }
@@ -38,7 +37,9 @@ async function moveWorker(session: Session, worker: FleetObject, given: CommandO
 }
 
 /** Says what to run instead if the name is something that cannot move. */
-function refuseImmovable(all: readonly FleetObject[], name: string): void {
+async function requireMovable(session: Session, name: string): Promise<void> {
+  const all = await loadNames(session);
+  if (resolveName(all, name, ["group", "worker"]).length > 0) return;
   const [found] = resolveName(all, name, [...placeKinds, ...nodeKinds, "rule", "resource"]);
   if (found === undefined) return;
   const refuse = (message: string): never => {

@@ -74,7 +74,7 @@ beforeAll(async () => {
 it("shows the worker and its log, without a port", async () => {
   expect(await run(["status", "jobs"])).toMatchObject({
     code: 0,
-    out: expect.stringMatching(/web\/jobs \(worker\) +up .*running on web-1\n?$/),
+    out: expect.stringMatching(/web\/jobs \(worker\) +up .*running on web-1\n/),
   });
   const { out } = await run(["show", "web/jobs"]);
   expect(out).toMatch(/Unit: jobs.service\n.*\nweb-1 +running\s+web-2 +standby/);
