@@ -15,6 +15,7 @@ import { runOutsideChecks } from "./outside-checks.ts";
 const wallOf = (address: string) => ({ vips: [{ address }], mscsAddresses: [] }) as unknown as Wall;
 const observer = {
   wall: wallOf("127.0.0.1"),
+  ownVips: [] as string[],
   passwordDirectory: "/nonexistent",
   monotonicMs: () => performance.now(),
 };
@@ -78,6 +79,16 @@ it.each([null, wallOf("127.0.0.2")])("connects to no address outside its policy"
     text: "the address is not in this node's policy",
   });
   expect(connections).toBe(0);
+});
+
+it("connects to its own cluster's virtual IP only if that is its own source address", async () => {
+  const port = await listen(createServer((socket) => socket.resume()));
+  const host = { wall: null, ownVips: ["127.0.0.1", "127.0.0.2"] };
+  expect(await check({ port }, host)).toMatchObject({ outcome: "passed" });
+  expect(await check({ port, address: "127.0.0.2" }, host)).toMatchObject({
+    outcome: "skipped",
+    text: "this host does not have the address now",
+  });
 });
 
 it("does not blame the service for its own trouble", async () => {

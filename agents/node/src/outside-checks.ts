@@ -10,8 +10,10 @@ import { servedCertificate } from "@bulkhead/net/served-certificate";
 import { type CommandResult, parseOutsideChecks } from "@bulkhead/protocol";
 
 export interface Observer {
-  /** From the node's signed policy. No other address is ever connected to. */
+  /** From the node's signed policy. No other address is ever connected to, except `ownVips`. */
   wall: Wall | null;
+  /** The virtual IPs of a front host's own cluster. It connects to one only while it has that address itself. */
+  ownVips: readonly string[];
   passwordDirectory: string;
   monotonicMs(): number;
 }
@@ -36,9 +38,12 @@ export async function runOutsideChecks(text: string, observer: Observer): Promis
   const sources = new Map<string, Promise<string | null>>();
   const results = checks.value.map(async (check): Promise<CheckResult> => {
     const { address } = check;
-    if (!allowed.has(address)) return skipped("the address is not in this node's policy");
+    if (!allowed.has(address) && !observer.ownVips.includes(address))
+      return skipped("the address is not in this node's policy");
     if (!sources.has(address)) sources.set(address, sourceAddressFor(address));
     const source = await sources.get(address);
+    if (!allowed.has(address) && source !== address)
+      return skipped("this host does not have the address now");
     return source ? await run(check, source, observer) : skipped("no route to the address");
   });
   return { code: "ok", message: "", data: await Promise.all(results) };

@@ -322,6 +322,7 @@ export class Agent {
     const monotonicMs = (): number => clock.monotonicMs();
     return runOutsideChecks(checks, {
       wall: this.#policies.wall,
+      ownVips: this.#policies.frontPolicy?.vips.map(({ address }) => address) ?? [],
       passwordDirectory: paths.passwords,
       monotonicMs,
     });

@@ -60,7 +60,10 @@ export function HostCharts({
   };
   const columns = [{ header: "Machine", value: ({ host }: Series) => host }, ...shown.map(averageColumn)];
   return (
-    <div key={stepMs} className="grid grid-cols-1 gap-x-6 gap-y-2 lg:grid-cols-3">
+    <div
+      key={stepMs}
+      className={`grid grid-cols-1 gap-x-6 gap-y-2 ${shown.length === 4 ? "lg:grid-cols-2" : "lg:grid-cols-3"}`}
+    >
       {shown.map((metric) => (
         <Section key={metric} title={charts[metric].title} note={`in steps of ${duration(stepMs)}`}>
           <HostPlot

@@ -4,7 +4,7 @@
  */
 import { type CertificateDifference, groupBy, type ServedCertificate } from "../fleet/index.ts";
 import { probesOf } from "../probes/index.ts";
-import { addressesOf, hasPort } from "../wlbs/index.ts";
+import { addressesOf, forwardsLocal, hasPort } from "../wlbs/index.ts";
 import type { OutsideCheck, OutsideRequest } from "./check.ts";
 import type { OutsideTarget } from "./targets.ts";
 
@@ -19,6 +19,8 @@ const overdueMaxMs = 28 * 86_400_000;
  */
 export function certificateCheck({ front, isOff, request, endpoints }: OutsideTarget): OutsideCheck | null {
   if (!front || isOff || front.rule.mode === "disabled") return null;
+  // The hosts would all reach the same server.
+  if (forwardsLocal(front.rule)) return null;
   const [address] = addressesOf(front.policy, front.rule);
   const candidates: { port: number; request: OutsideRequest }[] = [
     ...endpoints.map(({ port }) => ({ port, request })),
