@@ -151,7 +151,7 @@ function risksOf({ isHard }: DrillRequest, machines: readonly Machine[], { fleet
   const tokenMs = Math.max(0, ...pairs.map(({ policy }) => policy.tokenMs));
   const isUnfenced = pairs.some(({ policy }) => lacksFencing(policy));
   const unchecked = fleet.services
-    .filter((service) => clusters.has(service.cluster) && isServed(service))
+    .filter((service) => clusters.has(service.cluster) && isServed(service) && !service.isWorker)
     .filter(({ outside }) => outside?.state !== "passing" && outside?.state !== "pending")
     .map(({ id }) => id);
   return [

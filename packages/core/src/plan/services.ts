@@ -8,6 +8,7 @@ export interface DeclaredService extends ServiceSettings {
   tier: "wlbs" | "mscs";
   cluster: string;
   name: string;
+  isWorker?: true;
 }
 
 export function servicesIn({ wlbs, mscs }: Intent): DeclaredService[] {
@@ -27,6 +28,9 @@ export function servicesIn({ wlbs, mscs }: Intent): DeclaredService[] {
     }));
   return [
     ...Object.entries(wlbs).flatMap(([cluster, { rules }]) => declared("wlbs", cluster, rules)),
+    ...Object.entries(wlbs).flatMap(([cluster, { workers }]) =>
+      declared("wlbs", cluster, workers ?? {}).map((worker) => ({ ...worker, isWorker: true as const })),
+    ),
     ...Object.entries(mscs).flatMap(([cluster, { groups }]) => declared("mscs", cluster, groups)),
   ];
 }

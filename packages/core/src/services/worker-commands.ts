@@ -41,8 +41,9 @@ export function workerHostOf({ nodes }: Pick<Service, "nodes">): string | null {
 }
 
 /** The hosts on which a restart ends the wait for the next retry. */
-export function hostsToRetry({ nodes, state }: Service, host: string | null): string[] {
-  const failing = state === "down" ? nodes.filter(({ health }) => health === "fails") : [];
+export function hostsToRetry({ nodes, state, cause }: Service, host: string | null): string[] {
+  const failing =
+    state === "down" && cause !== "no-quorum" ? nodes.filter(({ health }) => health === "fails") : [];
   return failing.map(({ node }) => node).filter((node) => host === null || node === host);
 }
 

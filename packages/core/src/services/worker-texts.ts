@@ -1,5 +1,6 @@
 /** The reasons and fixes of a worker's states. */
 import { type Fix, fixTo, fixWith } from "../fixes/fix.ts";
+import type { FixAction } from "../fixes/fix-action.ts";
 import { defineMessages } from "../fleet/index.ts";
 import { workerLogUnit } from "../node-units.ts";
 import { formatRuleTarget } from "../wlbs/query/target.ts";
@@ -22,13 +23,12 @@ export const say = defineMessages({
   silent: (hosts: NodeVerdict[]) =>
     explain(`it may be running on ${names(hosts)}, but there is no report from there`, agentFix),
   pending: (hosts: NodeVerdict[]) => explain(details(hosts)),
-  off: ({ cluster, worker: { name }, nodes }: WorkerFacts) => {
-    const target = formatRuleTarget({ vip: null, port: null, worker: name });
+  off: ({ cluster, worker, nodes }: WorkerFacts) => {
     const start = { kind: "host", verb: "start", cluster, host: null } as const;
     if (nodes.some(is("worker-disabled")))
       return explain(
         nodes.every(is("worker-disabled")) ? "an admin disabled it on all hosts" : details(nodes),
-        fixTo("enable it", { kind: "rule", verb: "enable", cluster, host: null, rule: name, target }),
+        fixTo("enable it", enable(cluster, worker, null)),
       );
     return explain(
       nodes.every(is("stopped")) ? "all hosts are stopped" : details(nodes),
@@ -64,9 +64,17 @@ export const say = defineMessages({
       repairFix(facts, failing),
     );
   },
-  minority: ({ cluster, nodes }: WorkerFacts) =>
-    explain(`no host may run it (${details(nodes.filter(({ detail }) => detail))})`, heartbeatFix(cluster)),
+  minority: ({ cluster, nodes, worker }: WorkerFacts) =>
+    explain(
+      `no host may run it (${details(nodes.filter(({ detail }) => detail))})`,
+      fixWith`If the other hosts really are down, ${enable(cluster, worker, nodes.find(is("minority"))?.node ?? null)}. Otherwise, repair the network.`,
+    ),
 });
+
+function enable(cluster: string, { name }: WorkerPolicy, host: string | null): FixAction {
+  const target = formatRuleTarget({ vip: null, port: null, worker: name });
+  return { kind: "rule", verb: "enable", cluster, host, rule: name, target };
+}
 
 const runningOn = ({ nodes }: WorkerFacts): string => `running on ${names(ownersOf(nodes))}`;
 

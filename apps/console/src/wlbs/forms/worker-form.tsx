@@ -54,7 +54,7 @@ export function WorkerForm({ cluster, name }: { cluster: string; name: string | 
       summary: `Remove worker ${id}`,
       file: setAt(file, parent, unlessEmpty(setAt(workers, [name ?? ""], undefined))),
     }),
-    note: "Bulkhead stops the unit. If it is enabled, each host starts it at its next boot.",
+    note: "Bulkhead stops the unit. Each host on which it is enabled starts it at its next boot.",
   };
   return (
     <FormLayout

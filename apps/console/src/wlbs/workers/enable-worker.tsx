@@ -32,7 +32,11 @@ export function EnableWorker({ action, onClose }: Props): ReactNode {
     );
   return (
     <ActionForm
-      lines={[harmless(`${host ?? "Each host"} can run ${rule} again.`)]}
+      lines={[
+        harmless(
+          `${host ?? "Each host"} can run ${rule} again, even if it has lost contact with the other hosts.`,
+        ),
+      ]}
       shell={describeAction(action).command}
       button="Enable"
       waiting="Sending"

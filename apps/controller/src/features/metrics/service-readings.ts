@@ -20,7 +20,7 @@ function perService(help: string, value: (service: Service) => number): ServiceM
 export const serviceMetrics: Record<string, ServiceMetric> = {
   service_state: {
     kind: "gauge",
-    help: "1 for the current state of the port rule or group, and 0 for the others: up, degraded, down, off or unknown.",
+    help: "1 for the current state of the port rule, worker or group, and 0 for the others: up, degraded, down, off or unknown.",
     labels: ["cluster", "name", "state"],
     read: ({ fleet }) =>
       fleet.services.flatMap((service) =>

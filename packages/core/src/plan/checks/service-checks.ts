@@ -15,8 +15,9 @@ import { type Objects, type RefusalMessage, refs, refusal, warning } from "../re
 import { type DeclaredService, linksIn, observersOf, serviceFinder, servicesIn } from "../services.ts";
 import type { Intent, Inventory } from "../types.ts";
 
-function placeOf({ tier, cluster, name }: DeclaredService, ...path: string[]): Objects {
-  return [["fleet", [tier, cluster, tier === "wlbs" ? "rules" : "groups", name, ...path].join(".")]];
+function placeOf({ tier, cluster, name, isWorker }: DeclaredService, ...path: string[]): Objects {
+  const section = isWorker ? "workers" : tier === "wlbs" ? "rules" : "groups";
+  return [["fleet", [tier, cluster, section, name, ...path].join(".")]];
 }
 
 /** The services that a text names, and their clusters. */

@@ -7,6 +7,7 @@ import type { CommandResult } from "@bulkhead/protocol";
 import { auditCommand, auditRefusals, outcomeOf } from "../outcomes.ts";
 import { command, resolveTargets, type WlbsServiceOptions } from "./service.ts";
 import {
+  isCutOff,
   type PlacedWorker,
   poll,
   type WorkerSources,
@@ -101,7 +102,11 @@ async function handOver(options: Options, move: Move): Promise<CommandResult> {
 async function elect(options: Options, move: Move, drained: string[]): Promise<string | CommandResult> {
   const { policy, worker, from, to } = move;
   const isOpen = ({ node, health }: { node: string; health: string }): boolean =>
-    to !== null && node !== to && node !== from && (health === "works" || health === "fails");
+    to !== null &&
+    node !== to &&
+    node !== from &&
+    !isCutOff(options, move, node) &&
+    (health === "works" || health === "fails");
   const bystanders = (workerService(options, move)?.nodes ?? []).filter(isOpen).map(({ node }) => node);
   // The worker's host is last, so that the worker moves only once.
   for (const nodes of [bystanders, [from]]) {

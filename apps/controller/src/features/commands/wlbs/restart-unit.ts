@@ -22,6 +22,7 @@ import { auditRefusals, isDone, outcomeOf } from "../outcomes.ts";
 import { logRequest } from "./command-audit.ts";
 import { resolveTargets } from "./service.ts";
 import {
+  isCutOff,
   type PlacedWorker,
   poll,
   type WorkerSources,
@@ -129,6 +130,11 @@ async function restartWorker(
   const target = formatRuleTarget({ vip: null, port: null, worker: placed.worker.name });
   // Enabling a worker ends the host's wait for its next retry.
   const retry = async (node: string): Promise<Result | null> => {
+    if (isCutOff(options, placed, node))
+      return {
+        code: "refused",
+        message: `${node} has lost contact with most hosts, so it may not run ${service.id}.`,
+      };
     const result = await options.hub.command({
       node,
       verb: "wlbs.enable",

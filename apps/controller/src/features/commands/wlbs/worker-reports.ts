@@ -39,6 +39,11 @@ export function workerViews(
   );
 }
 
+/** Enabling the worker on such a host would let it run a second copy. */
+export function isCutOff(sources: WorkerSources, placed: PlacedWorker, node: string): boolean {
+  return workerViews(sources, placed).get(node)?.phase === "minority";
+}
+
 /** Null if `read` has found nothing in time, or the controller stops. */
 export async function poll<T>(
   { clock, stopping }: WorkerSources,
