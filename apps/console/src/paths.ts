@@ -31,6 +31,8 @@ export const servicePath = (id: string) => `/services?id=${encodeURIComponent(id
 /** The risks of a cluster, pair, service or node. Null shows the whole fleet. */
 export const readinessPath = (name: string | null = null): string =>
   `/readiness${name === null ? "" : `?name=${encodeURIComponent(name)}`}`;
+/** A WLBS cluster's page, with the dialog for a release open. */
+export const releasePath = (cluster: string): string => `${wlbsPath(cluster)}&release`;
 /** The page for a WLBS cluster. */
 export const wlbsPath = (cluster: string) => `/services/wlbs?cluster=${encodeURIComponent(cluster)}`;
 /** The tabs of a WLBS cluster's page. The first is the default. */

@@ -14,9 +14,9 @@ import {
   mscsViewPath,
   nodePath,
   patchPath,
+  releasePath,
   servicePath,
   settingsPath,
-  wlbsPath,
   wlbsViewPath,
 } from "../paths.ts";
 import { fixBlockedBy } from "./fix-commands.ts";
@@ -69,6 +69,6 @@ const paths: Record<keyof typeof fixPages, (name: string) => string> = {
   contacts: () => settingsPath("contacts"),
   logs: logsPath,
   maintenance: nodePath,
-  release: wlbsPath,
+  release: releasePath,
   adoption: adoptPath,
 };
