@@ -1,6 +1,6 @@
 /** The progress of any job: its steps, its result, and buttons to cancel it or resume it after a restore. */
 
-import { jobPermissions } from "@bulkhead/api/conditions";
+import { controlPermission } from "@bulkhead/api/conditions";
 import { shellWord } from "@bulkhead/core/fleet";
 import { withActions } from "@bulkhead/core/released";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
@@ -113,7 +113,7 @@ function HeldNotice({ job }: { job: Job }) {
       <ErrorNotice error={resume.error} />
       <div>
         <ActionButton
-          needs={jobPermissions[kind]}
+          needs={controlPermission(kind)}
           disabled={resume.isPending}
           blockedBy={outsideRole(job)}
           onClick={() => resume.mutate({ id })}
@@ -134,7 +134,7 @@ function CancelButton({ job: { id, kind, cancel, isHeld } }: { job: Job }) {
   return (
     <>
       <ActionButton
-        needs={jobPermissions[kind]}
+        needs={controlPermission(kind)}
         blockedBy={cancel.refusal && `${cancel.refusal.reason} ${cancel.refusal.cure}`}
         onClick={() => setOpen(true)}
       >

@@ -3,7 +3,7 @@ import type { Permission } from "@bulkhead/core/people";
 import type { JobView } from "../context-jobs.ts";
 import type { Condition } from "./condition.ts";
 
-/** What a caller needs to start or cancel each kind of job. */
+/** What a caller needs to start each kind of job. */
 export const jobPermissions: Record<JobView["kind"], Permission> = {
   deployment: "deploy",
   "key-rotation": "deploy",
@@ -13,9 +13,13 @@ export const jobPermissions: Record<JobView["kind"], Permission> = {
   drill: "operate",
   database: "deploy",
   backup: "operate",
-  // A releaser can only start one.
-  release: "operate",
+  release: "release",
 };
+
+/** What a caller needs to cancel or resume a job. A releaser can only start one. */
+export function controlPermission(kind: JobView["kind"]): Permission {
+  return kind === "release" ? "operate" : jobPermissions[kind];
+}
 
 export function patchRunCondition(
   { state, canceledBy, isHeld, patch, release, steps }: JobView,

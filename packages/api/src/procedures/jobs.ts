@@ -1,7 +1,7 @@
 /** `jobs.*`: progress and cancellation of long-running work, such as deployments and patch runs. */
 import { refuseRole } from "@bulkhead/core/people";
 import * as z from "zod";
-import { jobPermissions } from "../conditions/jobs.ts";
+import { controlPermission } from "../conditions/jobs.ts";
 import { type JobView, jobKinds, jobStates } from "../context-jobs.ts";
 import { idInput } from "../inputs.ts";
 import { pageInput, readInBatches } from "../pages.ts";
@@ -22,7 +22,11 @@ const control = (verb: "cancel" | "resume") =>
     .input(z.object({ id: idInput }))
     .mutation(async ({ ctx, input }) => {
       const { kind } = (await ctx.jobs.get(input.id)) ?? unknownJob(input.id);
-      const refusal = refuseRole(ctx.actor, jobPermissions[kind], kind === "agent-update" ? "fleet" : "own");
+      const refusal = refuseRole(
+        ctx.actor,
+        controlPermission(kind),
+        kind === "agent-update" ? "fleet" : "own",
+      );
       if (refusal) forbid(refusal);
       return unwrap((await ctx.jobs[verb](ctx.actor, input.id)) ?? unknownJob(input.id));
     });

@@ -1,7 +1,7 @@
 /** Long-running work that survives a restart or takeover. Other features register their kinds of job with the runner. */
 
 import { hostname } from "node:os";
-import { jobPermissions } from "@bulkhead/api/conditions";
+import { controlPermission } from "@bulkhead/api/conditions";
 import { createProblem, type Problem } from "@bulkhead/core/problems";
 import type { Base, Feature } from "../../base/feature.ts";
 import { JobRunner } from "./job-runner.ts";
@@ -34,7 +34,7 @@ function heldProblems(runner: JobRunner): Problem[] {
       { kind: "controller", name: hostname() },
       {
         key: `job ${id}`,
-        args: { id, title, by, needs: jobPermissions[kind] },
+        args: { id, title, by, needs: controlPermission(kind) },
         since: runner.restoredAt,
       },
     ),
