@@ -91,7 +91,6 @@ it("starts nothing for a dry run, an empty version, or without --yes", async () 
 
 it("follows a release through a restart of the controller", async () => {
   const ended = await release(["1.10", "--from", "1.9"], () => fleet.restart());
-  console.log(ended);
   expect(ended).toMatchObject({ code: 0, out: expect.stringMatching(/The version of web is 1\.10\.$/) });
   expect(calls).toEqual(["migrate 1.10 web-1", "install 1.10 web-1", "install 1.10 web-2"]);
 });
@@ -99,7 +98,6 @@ it("follows a release through a restart of the controller", async () => {
 it("fails after an undo, with the script's output", async () => {
   failing = "install 2 web-2";
   const { code, out } = await release(["2"]);
-  console.log(out);
   expect(code).toBe(1);
   expect(out).toMatch(/\| no such file\n[^]*web-2 and web-1 went back to 1\.10/);
   expect((await bulkhead("jobs", "output", await lastJob(), "web-2")).out).toContain("no such file");
