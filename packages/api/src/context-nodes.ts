@@ -109,7 +109,7 @@ interface UpdateStarted {
 export interface NodesContext {
   /** If the name belongs to an offline node, any machine can use the token to replace it. If that node is online, only it can. */
   createToken(actor: Actor, order: TokenRequest | SharedTokenRequest): Promise<NewToken>;
-  survey(names: readonly string[], address: string | null): Promise<SurveyedMachine[]>;
+  survey(names: readonly string[], address: string | null, url?: string): Promise<SurveyedMachine[]>;
   /** Each node asks the device for its peer's power state. */
   testFencing(
     actor: Actor,

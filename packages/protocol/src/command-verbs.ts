@@ -64,7 +64,7 @@ const patchVerbs = [
  *   reports have stamps.
  * - `node.restartUnit`: restarts `unit`, which a port rule of the applied policy must name. Only for agents that support `unitRestarts`.
  * - `node.survey` and `mscs.testDevice`: only for agents that support `nodeSurvey`. The first returns a `Survey`, optionally of an
- *   `address`. The second asks a fence `device`, given as JSON, whether `target` is on. `sealed` has its password.
+ *   `address` and a site's `url`, which older agents ignore. The second asks a fence `device`, given as JSON, whether `target` is on. `sealed` has its password.
  * - `node.update`: `order` is the signed update command as JSON. Only for agents whose inventory includes `release`.
  *   The response confirms that the update has started, and the next inventory has the outcome.
  * - `node.usage`: returns a `UsageReport`, without counting updates if `updates` is "skip". Only for agents that support `nodeUsage`.

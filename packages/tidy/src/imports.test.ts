@@ -112,7 +112,7 @@ const allowed: Record<string, readonly string[]> = {
 const forTests = ["testkit", "net", "nft/testing"];
 /** These tests plan fleet files: the output of the imports, and the examples of each release. The agent's follow its facts to their risks. */
 const forTestsIn: Record<string, readonly string[]> = {
-  "agents/node": ["core/doctor", "core/pools"],
+  "agents/node": ["core/doctor", "core/pools", "core/proposal"],
   "agents/wlbs": ["core/fields", "core/plan", "spec"],
   "apps/cli": ["core/mscs", "core/plan"],
   scripts: ["core/fields", "core/plan"],

@@ -278,7 +278,12 @@ export class Agent {
       if (verb === "node.bundle")
         return { code: "ok", message: "", data: this.#policies.applied?.envelope ?? null };
       if (verb === "node.inspect") return await inspectMachine(args.query ?? "");
-      if (verb === "node.survey") return await surveyMachine(this.#options.paths.root, args.address);
+      if (verb === "node.survey")
+        return await surveyMachine(
+          this.#options.paths.root,
+          args,
+          this.#policies.frontPolicy?.vips.map(({ address }) => address) ?? [],
+        );
       if (verb === "node.pools") return await handlePools(args.request ?? "");
       if (verb === "node.logs")
         return await readNodeLogs(args.query ?? "", this.#policies.policy, this.#databases);

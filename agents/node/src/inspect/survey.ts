@@ -14,8 +14,14 @@ import { runOutsideSandbox } from "../machine/outside-sandbox.ts";
 import { postgresClusters, preparedServices } from "../machine/software.ts";
 import { localAddresses } from "../machine/system.ts";
 import { listeningServers } from "./servers.ts";
+import { firstUrl, probedAddress, visitSite } from "./visit.ts";
 
-export async function surveyMachine(root: string, asked = ""): Promise<CommandResult> {
+/** `vips` are the virtual IPs that the machine already serves. */
+export async function surveyMachine(
+  root: string,
+  { address: asked = "", url = "" }: Record<string, string>,
+  vips: readonly string[],
+): Promise<CommandResult> {
   const address = canonicalAddress(asked);
   const nic =
     address &&
@@ -29,6 +35,8 @@ export async function surveyMachine(root: string, asked = ""): Promise<CommandRe
   ]);
   const wildcard = address === null || isIpv4(address) ? "0.0.0.0" : "::";
   const servers = found.filter((server) => ["*", wildcard, address].includes(server.address));
+  const own = address && probedAddress(localAddresses(), address, vips);
+  const first = firstUrl(url, servers);
   const role = loadRole(nodePaths(root).role);
   const data: Survey = {
     preparedFor: preparedServices(root),
@@ -44,6 +52,7 @@ export async function surveyMachine(root: string, asked = ""): Promise<CommandRe
     hasHomePage: servers.some(({ port }) => port === 80) && (await hasHomePage()),
     postgresql: postgresClusters(root),
     addressHolder: answers[0]?.mac ?? null,
+    ...(own && first && { visit: await visitSite(own, first) }),
   };
   return { code: "ok", message: "", data };
 }

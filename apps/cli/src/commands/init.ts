@@ -8,6 +8,12 @@ export function addInit(program: Command, session: Session): void {
   program
     .command("init")
     .description("set up new services on enrolled machines, by answering a few questions for each")
+    .option(
+      "--url <url>",
+      "the URL of a new website, which each host must serve; repeat it for several websites",
+      (url: string, earlier: string[] = []) => [...earlier, url],
+    )
+    .option("--shared-sessions", "the website's hosts share sessions, so a visitor need not stay on one host")
     .option("--database <name>", "create this user and database in a new PostgreSQL service, without asking")
     .option("--backup", "back up a new PostgreSQL service to its witness, without asking")
     .option("--dry-run", "print the proposed fleet file instead of applying it", false)

@@ -9,11 +9,14 @@ import {
   proposeService,
   type ServiceKind,
   type Site,
+  type SiteTrial,
   serviceKinds,
+  siteTrial,
   subnetHint,
   suggestMachines,
   tierOf,
   typedAddress,
+  urlToTry,
   whyUnsuited,
 } from "@bulkhead/core/proposal";
 import { Button } from "@bulkhead/ui/button.tsx";
@@ -32,6 +35,7 @@ import { useSearchParams } from "../navigation.ts";
 import { draftPath } from "../paths.ts";
 import { AddHost } from "./add-host.tsx";
 import { FencingStep } from "./fencing-step.tsx";
+import { SiteFields } from "./site-fields.tsx";
 import { fencingOf, type ServiceValues } from "./values.ts";
 
 export function NewServicePage(): ReactNode {
@@ -64,7 +68,16 @@ function Surveyed(): ReactNode {
 }
 
 function valuesFor(site: Site, kind: ServiceKind): ServiceValues {
-  return { kind, ...suggestMachines(site, kind), address: "", unit: "", fencing: "ipmi", device: {} };
+  return {
+    kind,
+    ...suggestMachines(site, kind),
+    address: "",
+    url: "",
+    sharesSessions: false,
+    unit: "",
+    fencing: "ipmi",
+    device: {},
+  };
 }
 
 function ServiceForm({ site }: { site: Site }): ReactNode {
@@ -73,19 +86,35 @@ function ServiceForm({ site }: { site: Site }): ReactNode {
   const [isFencingStep, setFencingStep] = useState(false);
   const [latest, setSurveys] = useState(site.surveys);
   const { add, notices } = useEdits();
-  const [kind, machines] = useWatch({ control: form.control, name: ["kind", "machines"] });
+  const [kind, machines, address, url] = useWatch({
+    control: form.control,
+    name: ["kind", "machines", "address", "url"],
+  });
+  const [tried, setTried] = useState<{ input: string; trial: SiteTrial | null } | null>(null);
+  const input = JSON.stringify([kind, machines, address, url]);
+  const shown = tried?.input === input ? tried.trial : null;
+  // The admin sees each host's result and the warnings before the plan.
+  const needsTrial = kind === "website" && url.trim() !== "" && (!shown || "problem" in shown.verdict);
   const hasNextStep = !isFencingStep && needsFencing(site, { kind, machines });
   const submit = useMutation({
     async mutationFn(values: ServiceValues) {
       const names = [...values.machines, values.witness].filter(Boolean);
-      const surveys = await client.nodes.survey.query({ names, address: typedAddress(values.address) });
-      const result = proposeService({ ...site, surveys }, { ...values, fencing: fencingOf(values) });
+      const vip = typedAddress(values.address);
+      const surveys = await client.nodes.survey.query({
+        names,
+        address: vip,
+        ...(vip && urlToTry(values.url)),
+      });
+      const answers = { ...values, fencing: fencingOf(values) };
+      const result = proposeService({ ...site, surveys }, answers);
       setSurveys(surveys);
+      setTried({ input, trial: siteTrial({ ...site, surveys }, answers) });
       if (hasNextStep && (!("answer" in result) || result.answer === "fencing")) return setFencingStep(true);
       if ("answer" in result) {
         setFencingStep(result.answer === "fencing");
         return form.setError(result.answer, { message: result.message }, { shouldFocus: true });
       }
+      if (needsTrial) return;
       if (result.secret) await client.secrets.set.mutate(result.secret);
       add(() => result, `${draftPath}&propose`);
     },
@@ -100,13 +129,19 @@ function ServiceForm({ site }: { site: Site }): ReactNode {
         {isFencingStep ? (
           <FencingStep site={{ ...site, surveys: latest }} nodes={machinesNamed(site.machines, machines)} />
         ) : (
-          <Questions site={site} />
+          <Questions site={site} trial={shown} />
         )}
         {notices}
         <ErrorNotice error={submit.error} />
         <div className="flex flex-wrap gap-2 border-t pt-4">
           <ActionButton needs="deploy" type="submit" variant="primary" disabled={submit.isPending}>
-            {submit.isPending ? "Checking" : hasNextStep ? "Next" : "Show the plan"}
+            {submit.isPending
+              ? "Checking"
+              : needsTrial
+                ? "Try the URL"
+                : hasNextStep
+                  ? "Next"
+                  : "Show the plan"}
           </ActionButton>
           {isFencingStep ? <Button onClick={() => setFencingStep(false)}>Back</Button> : null}
         </div>
@@ -121,7 +156,7 @@ const machineHelp: Record<ServiceKind, string> = {
   other: "Two machines. One runs the service, and the other takes over. Its files are not copied.",
 };
 
-function Questions({ site }: { site: Site }): ReactNode {
+function Questions({ site, trial }: { site: Site; trial: SiteTrial | null }): ReactNode {
   const { watch, reset, getValues } = useFormContext<ServiceValues>();
   const values = watch();
   const { kind } = values;
@@ -174,6 +209,7 @@ function Questions({ site }: { site: Site }): ReactNode {
           />
         ) : null}
       </FieldRow>
+      {kind === "website" ? <SiteFields trial={trial} /> : null}
     </>
   );
 }

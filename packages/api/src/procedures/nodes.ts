@@ -1,7 +1,7 @@
 /** `nodes.*`: inspecting, enrolling, replacing, updating and revoking machines. */
 import { closestNames, findName, machineRoleNames } from "@bulkhead/core/fleet";
 import { problemsOfNode } from "@bulkhead/core/problems";
-import { fenceKinds, surveyedMax } from "@bulkhead/core/proposal";
+import { fenceKinds, readSiteUrl, surveyedMax, urlToTry } from "@bulkhead/core/proposal";
 import * as z from "zod";
 import type { NodeDetails } from "../context-nodes.ts";
 import { lineInput, nameInput, nodeNameInput } from "../inputs.ts";
@@ -45,6 +45,14 @@ const logQuery = z
   .refine(({ since, until }) => (since ?? 0) <= (until ?? Infinity), {
     path: ["until"],
     message: "The range ends before it begins.",
+  });
+
+const siteUrl = z
+  .string()
+  .max(2048)
+  .superRefine((text, context) => {
+    const url = readSiteUrl(text);
+    if ("problem" in url) context.addIssue({ code: "custom", message: url.problem });
   });
 
 /** Throws 404. The snapshot of a limited role has only its own nodes. */
@@ -105,15 +113,21 @@ export const nodes = router({
       ctx.nodes.createToken(ctx.actor, name === undefined ? { machines, ...rest } : { name, ...rest }),
     ),
 
-  /** Asks machines which servers and cluster software they have, and whether another device has `address`. */
+  /** Asks machines which servers and cluster software they have, and whether another device has `address`. With a `url`, each also requests that page from its own server. */
   survey: needs("deploy", "fleet")
     .input(
-      z.strictObject({
-        names: z.array(nameInput).max(surveyedMax),
-        address: z.union([z.ipv4(), z.ipv6()]).nullable().default(null),
-      }),
+      z
+        .strictObject({
+          names: z.array(nameInput).max(surveyedMax),
+          address: z.union([z.ipv4(), z.ipv6()]).nullable().default(null),
+          url: siteUrl.optional(),
+        })
+        .refine(({ address, url }) => url === undefined || address !== null, {
+          path: ["address"],
+          message: "To try a URL, give the site's address too.",
+        }),
     )
-    .query(({ ctx, input }) => ctx.nodes.survey(input.names, input.address)),
+    .query(({ ctx, input }) => ctx.nodes.survey(input.names, input.address, urlToTry(input.url ?? "").url)),
 
   /** Has each of two nodes ask a fence device for the other's power state. It switches and stores nothing. */
   testFencing: needs("deploy", "fleet")

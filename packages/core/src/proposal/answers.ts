@@ -17,6 +17,10 @@ export interface Answers {
   /** Only a new pair needs one. */
   witness: string;
   address: string;
+  /** A website's URL as it was typed. Without one, each port gets a rule of its own. */
+  url: string;
+  /** Any host can serve a visitor who is logged in. Used only with a URL. */
+  sharesSessions: boolean;
   /** The systemd unit of another service. */
   unit: string;
   /** Null for the watchdog alone, or if `needsFencing` is false. */
@@ -36,7 +40,7 @@ export interface Site {
 
 /** Why an answer doesn't work, with the fix. */
 export interface Objection {
-  answer: Exclude<keyof Answers, "kind">;
+  answer: Exclude<keyof Answers, "kind" | "sharesSessions">;
   message: string;
 }
 

@@ -1,4 +1,4 @@
-/** Proposals: from an admin's three answers and what the machines report, to a fleet file. */
+/** Proposals: from an admin's answers and what the machines report, to a fleet file. */
 
 export * from "../mscs/fencing/forms.ts";
 export { subnetHint, typedAddress } from "./address.ts";
@@ -6,4 +6,6 @@ export * from "./answers.ts";
 export * from "./host.ts";
 export * from "./machines.ts";
 export * from "./propose.ts";
-export type { Survey } from "./survey.ts";
+export { readSiteUrl, urlToTry } from "./site-url.ts";
+export type { Survey, Visit } from "./survey.ts";
+export type { SiteTrial } from "./visits.ts";

@@ -64,7 +64,7 @@ export function likelyKind(site: Site): ServiceKind | undefined {
   return serviceKinds.find(({ kind }) => suggestMachines(site, kind).machines.length > 0)?.kind;
 }
 
-const webPorts = [80, 443];
+export const webPorts = [80, 443];
 const systemPrograms =
   /^(sshd|systemd|rpc|cupsd|master$|cockpit|node_exporter|prometheus|zabbix|nrpe|bulkhead)/;
 

@@ -28,6 +28,9 @@ import {
   tierOf,
 } from "./machines.ts";
 import { heartbeatNetworks, missingNetwork } from "./networks.ts";
+import { siteRule } from "./site-rule.ts";
+import { readSiteUrl } from "./site-url.ts";
+import { judgeVisits, type SitePage, type SiteTrial } from "./visits.ts";
 
 export interface Proposal {
   file: PlainMap;
@@ -42,14 +45,34 @@ interface Chosen extends Omit<Answers, "machines"> {
   cluster: string;
   /** The cluster or pair as the file has it. Empty if it is new. */
   present: PlainMap;
+  /** Null without a URL. */
+  page: SitePage | null;
 }
 
-/** The surveys of the chosen machines must be about the chosen address. Objections come in the order of the questions. */
+/** What the hosts answered for a website's URL. Null without a valid URL, or while an earlier answer doesn't work. */
+export function siteTrial(site: Site, answers: Answers): SiteTrial | null {
+  const machines = machinesNamed(site.machines, answers.machines);
+  if (answers.kind !== "website" || "problem" in readSiteUrl(answers.url)) return null;
+  if (checkMachines(site, answers) ?? checkOthers(site, answers, machines)) return null;
+  const trial = judgeVisits(
+    site,
+    machines.map(({ name }) => name),
+  );
+  const present = mapAt(site.file, "wlbs", homeOf(site, answers) ?? "");
+  const address = typedAddress(answers.address) ?? "";
+  if (!("hosts" in present) || !onlyJoins(present, address, true)) return trial;
+  const warning = `${address} joins the rules that serve all of the cluster's addresses, so this URL gets no rule or probe of its own. To change that, give each rule a vip.`;
+  return { ...trial, warnings: [warning], isDoubtful: false };
+}
+
+/** The surveys of the chosen machines must be about the chosen address and URL. Objections come in the order of the questions. */
 export function proposeService(site: Site, answers: Answers): Proposal | Objection {
   const { kind } = answers;
   const machines = machinesNamed(site.machines, answers.machines);
   const objection = checkMachines(site, answers) ?? checkOthers(site, answers, machines);
   if (objection) return objection;
+  const page = siteTrial(site, answers)?.verdict ?? null;
+  if (page && "problem" in page) return { answer: "url", message: page.problem };
   const [tier, names] = [tierOf(kind), machines.map(({ name }) => name)];
   const stem = { website: "web", postgresql: "data", other: "apps" }[kind];
   const taken = [
@@ -58,7 +81,15 @@ export function proposeService(site: Site, answers: Answers): Proposal | Objecti
   ];
   const cluster = homeOf(site, answers) ?? freeName(stem, taken);
   const address = fullAddress(typedAddress(answers.address) ?? "", machines);
-  const chosen = { ...answers, machines, names, cluster, address, present: mapAt(site.file, tier, cluster) };
+  const chosen = {
+    ...answers,
+    machines,
+    names,
+    cluster,
+    address,
+    page,
+    present: mapAt(site.file, tier, cluster),
+  };
   const value = needsFencing(site, answers) ? answers.fencing?.values["password"] : undefined;
   const title = { website: "a website or proxy", postgresql: "PostgreSQL", other: answers.unit.trim() }[kind];
   return {
@@ -94,6 +125,8 @@ function checkOthers(site: Site, answers: Answers, machines: readonly Machine[])
     return { answer: "unit", message: "Enter the name of a systemd unit, such as redis-server." };
   const problem = addressProblem(site, machines, answers.address);
   if (problem !== null) return { answer: "address", message: problem };
+  const url = kind === "website" && answers.url.trim() !== "" ? readSiteUrl(answers.url) : null;
+  if (url && "problem" in url) return { answer: "url", message: url.problem };
   if (!needsFencing(site, answers)) return null;
   if (fencing === null)
     return haveWatchdogs(machines)
@@ -136,34 +169,44 @@ function rulesFor(site: Site, names: readonly string[]): [string, PlainMap][] {
   ]);
 }
 
+const isForAll = (rule: PlainMap): boolean =>
+  ["", "all"].includes(textAt(rule, "vip")) && textAt(rule, "mode") !== "disabled";
+
+/** A new address gets no rules if the existing rules serve several addresses, or if it is the first of its IP version. */
+function onlyJoins(present: PlainMap, address: string, hasUrl: boolean): boolean {
+  const vips = listAt(present, "vips").map(addressOf);
+  const hasSharedRule = entriesAt(rulesOf(present)).some(([, rule]) => isForAll(rule));
+  const hasSameVersion = vips.some((vip) => isIpv4(vip) === isIpv4(addressOf(address)));
+  return hasSharedRule ? !hasSameVersion || vips.length > 1 : !hasSameVersion && !hasUrl;
+}
+
 /**
  * Another site gets rules for its own address, and so services of its own. Rules must not overlap, so the first site's rules are limited
- * to its address. If they serve several addresses, or the new one is the first of its IP version, it only joins those.
+ * to its address.
  */
-function withSecondAddress(site: Site, { names, address, present }: Chosen): PlainMap {
+function withSecondAddress(site: Site, chosen: Chosen): PlainMap {
+  const { names, address, present, page } = chosen;
   const vips = listAt(present, "vips").map(addressOf);
   const cluster = { ...present, vips: [...listAt(present, "vips"), address] };
   const old = entriesAt(rulesOf(present));
-  const isForAll = (rule: PlainMap): boolean =>
-    ["", "all"].includes(textAt(rule, "vip")) && textAt(rule, "mode") !== "disabled";
-  const hasSameVersion = vips.some((vip) => isIpv4(vip) === isIpv4(addressOf(address)));
-  if (!hasSameVersion || (vips.length > 1 && old.some(([, rule]) => isForAll(rule)))) return cluster;
-  const prefix = freeName("site", ["site", ...old.map(([name]) => name.split("-")[0] ?? "")]);
+  if (onlyJoins(present, address, page !== null)) return cluster;
+  const taken = [...old.map(([name]) => name.split("-")[0] ?? ""), ...keysOfAll(present["workers"])];
+  const prefix = freeName("site", page ? taken : ["site", ...taken]);
+  const added: [string, PlainMap][] = page
+    ? [[prefix, siteRule(site, chosen, page)]]
+    : rulesFor(site, names).map(([name, rule]) => [`${prefix}-${name}`, rule]);
   const rules: [string, PlainMap][] = [
     ...old.map(([name, rule]): [string, PlainMap] => [
       name,
       isForAll(rule) ? { ...rule, vip: vips[0] } : rule,
     ]),
-    ...rulesFor(site, names).map(([name, rule]): [string, PlainMap] => [
-      `${prefix}-${name}`,
-      { ...rule, vip: addressOf(address) },
-    ]),
+    ...added.map(([name, rule]): [string, PlainMap] => [name, { ...rule, vip: addressOf(address) }]),
   ];
   return { ...cluster, rules: Object.fromEntries(rules) };
 }
 
 function withAddress(site: Site, chosen: Chosen): PlainMap {
-  const { machines, names, address, present } = chosen;
+  const { machines, names, address, present, page } = chosen;
   if ("hosts" in present) return withSecondAddress(site, chosen);
   const hosts = machines.map((machine, at): [string, PlainMap] => {
     const own = dedicatedAddress(machine, addressOf(address));
@@ -175,7 +218,7 @@ function withAddress(site: Site, chosen: Chosen): PlainMap {
     heartbeatTransport: "unicast",
     heartbeat: timersFor(machines).front.preset,
     hosts: Object.fromEntries(hosts),
-    rules: Object.fromEntries(rulesFor(site, names)),
+    rules: page ? { site: siteRule(site, chosen, page) } : Object.fromEntries(rulesFor(site, names)),
   };
 }
 

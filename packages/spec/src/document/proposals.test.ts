@@ -4,13 +4,13 @@ import { supportedFeatures } from "@bulkhead/core/fields";
 import { planFleet } from "@bulkhead/core/plan";
 import { sampleInventory } from "@bulkhead/core/plan/testing/sample";
 import { type Answers, fenceKinds, fenceQuestions, proposeService } from "@bulkhead/core/proposal";
-import { answersFor, sampleSite } from "@bulkhead/core/proposal/testing/site";
+import { answersFor, sampleSite, servingSite } from "@bulkhead/core/proposal/testing/site";
 import { expect, it } from "vitest";
 import { parseFleet } from "../parse.ts";
 import { readFleetData, withFleetData } from "./fleet-document.ts";
 
 function withService(yaml: string, answers: Answers): string {
-  const result = proposeService(sampleSite(readFleetData(yaml)), answers);
+  const result = proposeService((answers.url ? servingSite : sampleSite)(readFleetData(yaml)), answers);
   if ("answer" in result) throw new Error(result.message);
   return withFleetData(yaml, result.file);
 }
@@ -91,6 +91,44 @@ it("gives each further site on the same hosts services of its own", () => {
     "site3-https 10.77.0.102:443",
   ]);
   expect(refusedRules(yaml)).toEqual([]);
+});
+
+it("proposes one rule for a site with a URL", () => {
+  const answers = { ...answersFor("website"), url: "shop.example.org" };
+  const yaml = withService("version: 1\n", answers);
+  expect(yaml.slice(yaml.indexOf("    rules:"))).toMatchInlineSnapshot(`
+    "    rules:
+          site:
+            ports: [443, 80]
+            protocol: tcp
+            affinity: single
+            unit: nginx.service
+            reloadOnDrain: true
+            probe:
+              https:
+                path: /home
+                host: shop.example.org
+                status: 200-299
+                periodMs: 3000
+                timeoutMs: 3000
+                fall: 1
+            outsideCheck:
+              https:
+                path: /home
+                host: shop.example.org
+                status: 200-299
+    "
+  `);
+  expect(refusedRules(yaml)).toEqual([]);
+  const rulesAfter = (first: string): string[] => {
+    const both = withService(first, { ...answers, address: "10.77.0.101" });
+    expect(refusedRules(both)).toEqual([]);
+    return entriesAt(readFleetData(both), "wlbs", "web", "rules").map(
+      ([name, rule]) => `${name} ${textAt(rule, "vip")}`,
+    );
+  };
+  expect(rulesAfter(yaml)).toEqual(["site 10.77.0.100", "site2 10.77.0.101"]);
+  expect(rulesAfter(site)).toEqual(["http 10.77.0.100", "https 10.77.0.100", "site 10.77.0.101"]);
 });
 
 it("only adds the address if the rules already serve several", () => {

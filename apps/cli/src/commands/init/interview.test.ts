@@ -1,9 +1,10 @@
 /** The questions of `bulkhead init`, as a person answers them. */
-import type { Survey } from "@bulkhead/core/proposal";
+import { servingSite } from "@bulkhead/core/proposal/testing/site";
 import { expect, it } from "vitest";
 import type { Api } from "../../connect.ts";
 import type { Dialog } from "./dialog.ts";
 import { interview } from "./interview.ts";
+import { type SiteFlags, SiteQuestions } from "./sites.ts";
 
 const nodes = [1, 2].map((number) => ({
   name: `web-${number}`,
@@ -12,38 +13,93 @@ const nodes = [1, 2].map((number) => ({
   cluster: null,
   addresses: [{ interface: "eth0", address: `10.77.0.${number}`, prefixLength: 24 }],
 }));
-const survey: Survey = {
-  preparedFor: ["wlbs"],
-  servers: [{ port: 80, program: "nginx" }],
-  hasHomePage: true,
-  postgresql: [],
-  addressHolder: null,
-};
 
-it("offers its own suggestion again after a rejected answer", async () => {
-  const typed = ["web-1 wbe-2", "", "10.77.0.100"];
+interface Run {
+  flags?: SiteFlags;
+  isTerminal?: boolean;
+  /** What the hosts answer for each try of the URL. */
+  visits?: Parameters<typeof servingSite>[1][];
+}
+
+async function answer(typed: string[], { flags = {}, isTerminal = false, visits = [] }: Run = {}) {
   const asked: string[] = [];
+  const said: string[] = [];
   const dialog = {
     choose: async () => "website",
-    confirm: async () => false,
-    say: () => {},
+    confirm: async (question: string) => !question.includes("another service") && typed.shift() === "y",
+    say: (text: string) => said.push(text),
     object: (message: string) => asked.push(message),
     async ask(question: string, suggestion = "") {
       asked.push(`${question.split("\n").at(-1)} [${suggestion}]`);
       return typed.shift() || suggestion;
     },
-  };
+  } as unknown as Dialog;
   const api = {
     nodes: {
       list: { query: async () => nodes },
-      survey: { query: async () => nodes.map(({ name }) => ({ node: name, survey })) },
+      survey: {
+        query: async ({ url }: { url?: string }) => servingSite({}, url ? visits.shift() : {}).surveys,
+      },
     },
-  };
-  await interview({ api: api as unknown as Api, dialog: dialog as unknown as Dialog }, "version: 1\n");
+  } as unknown as Api;
+  const sites = new SiteQuestions(dialog, flags, isTerminal);
+  const { yaml } = await interview({ api, dialog, sites }, "version: 1\n");
+  expect(typed).toEqual([]);
+  return { asked, said, yaml };
+}
+
+const address = "10.77.0.100";
+
+it("offers its own suggestion again after a rejected answer", async () => {
+  const { asked } = await answer(["web-1 wbe-2", "", address]);
   expect(asked).toEqual([
     "Which machines? [web-1 web-2]",
     "No machine is enrolled as wbe-2.",
     "Which machines? [web-1 web-2]",
     "Which free address should clients connect to? []",
   ]);
+});
+
+it("takes a script's URL and sessions from the flags, and asks nothing new", async () => {
+  const { said, yaml } = await answer(["", address], {
+    flags: { url: ["shop.example.org"], sharedSessions: true },
+  });
+  expect(said).toEqual(
+    nodes.map(({ name }) => `  ${name}: https://shop.example.org/home returns status 200 in 200 ms.`),
+  );
+  expect(yaml).toMatch(/site:.*affinity: none/s);
+});
+
+it("tries the URL again after a failure, and offers to replace a static page", async () => {
+  const { asked, yaml } = await answer(
+    ["", address, "shop.example.org", "", "n", "shop.example.org/home", "n"],
+    {
+      isTerminal: true,
+      visits: [{ status: 502 }, { looksStatic: true }],
+    },
+  );
+  expect(asked.slice(2)).toEqual([
+    'URL of the site, or "none": []',
+    expect.stringContaining("The check fails on web-1 and web-2."),
+    'URL of the site, or "none": [shop.example.org]',
+    'URL of the site, or "none": [shop.example.org]',
+  ]);
+  expect(yaml).toMatch(/site:.*affinity: single/s);
+});
+
+it("proposes a rule for each port if the admin gives up on the URL", async () => {
+  const { yaml } = await answer(["", address, "shop.example.org", "none"], {
+    isTerminal: true,
+    visits: [{ status: 502 }],
+  });
+  expect(yaml).toBe((await answer(["", address])).yaml);
+});
+
+it.each<[SiteFlags, string]>([
+  [{ url: ["ftp://shop"] }, "--url: The URL must start"],
+  [{ url: [""] }, "--url: Enter a URL"],
+  [{ sharedSessions: true }, "needs --url"],
+  [{ url: ["a.example.org", "b.example.org"] }, "Each --url needs a new website"],
+])("refuses %j", async (flags, message) => {
+  await expect(answer(["", address], { flags })).rejects.toThrow(message);
 });

@@ -21,21 +21,25 @@ import {
   proposeService,
   type Site,
   serviceKinds,
+  siteTrial,
   subnetHint,
   suggestMachines,
   surveyOf,
   tierOf,
   typedAddress,
+  urlToTry,
   whyUnsuited,
 } from "@bulkhead/core/proposal";
 import { readFleetData, withFleetData } from "@bulkhead/spec/document";
 import type { Api } from "../../connect.ts";
 import { Failure } from "../../failure.ts";
 import type { Dialog } from "./dialog.ts";
+import type { SiteQuestions } from "./sites.ts";
 
 interface Tools {
   api: Api;
   dialog: Dialog;
+  sites: SiteQuestions;
 }
 
 export async function interview(
@@ -68,13 +72,22 @@ export async function interview(
     site = { ...site, file, machines: machinesOf(nodes, { draft: file, deployed }) };
     if (secret) secrets.push(secret);
   } while (await dialog.confirm("\nAdd another service?", likelyKind(site) !== undefined));
+  tools.sites.finish();
   return { yaml: withFleetData(yaml, site.file), secrets };
 }
 
 async function askForService(tools: Tools, site: Site): Promise<Proposal> {
-  const { api, dialog } = tools;
+  const { api, dialog, sites } = tools;
   const kind = await dialog.choose("What is it?", serviceKinds, likelyKind(site));
-  const suggested: Answers = { kind, ...suggestMachines(site, kind), address: "", unit: "", fencing: null };
+  const suggested: Answers = {
+    kind,
+    ...suggestMachines(site, kind),
+    address: "",
+    url: "",
+    sharesSessions: false,
+    unit: "",
+    fencing: null,
+  };
   const answers = { ...suggested };
   const asked = new Set<Objection["answer"]>();
   let next: Objection["answer"] = "machines";
@@ -85,17 +98,28 @@ async function askForService(tools: Tools, site: Site): Promise<Proposal> {
     const names = machinesNamed(site.machines, [...answers.machines, answers.witness]).map(
       ({ name }) => name,
     );
-    surveys = await api.nodes.survey.query({ names, address: typedAddress(answers.address) });
+    const address = typedAddress(answers.address);
+    // Without a URL, the earlier surveys still apply.
+    if (next !== "url" || answers.url !== "")
+      surveys = await api.nodes.survey.query({ names, address, ...(address && urlToTry(answers.url)) });
     const result = proposeService({ ...site, surveys }, answers);
+    const trial = siteTrial({ ...site, surveys }, answers);
+    if (trial) sites.show(trial);
     if ("answer" in result && asked.has(result.answer)) {
       dialog.object(result.message);
-      // A rejected answer must not become the default.
-      Object.assign(answers, { [result.answer]: suggested[result.answer] });
+      // A rejected answer must not become the default, except for a URL, whose server the admin may fix.
+      if (result.answer !== "url") Object.assign(answers, { [result.answer]: suggested[result.answer] });
       next = result.answer;
     } else if (needsWitness(site, answers) && !asked.has("witness")) next = "witness";
     else if ("answer" in result) next = result.answer;
     else if (needsFencing(site, answers) && !asked.has("fencing")) next = "fencing";
-    else return result;
+    else if (kind === "website" && !asked.has("url")) next = "url";
+    else if (!trial) return result;
+    else if (await sites.wantsOtherPage(trial)) next = "url";
+    else {
+      const final = proposeService({ ...site, surveys }, { ...answers, ...(await sites.sessions()) });
+      if ("file" in final) return final;
+    }
   }
 }
 
@@ -124,6 +148,7 @@ const questions: Record<Objection["answer"], Question> = {
       `${subnetHint(machinesNamed(site.machines, machines))}\nWhich free address should clients connect to?`,
     ),
   }),
+  url: async ({ sites }, _, { url }) => ({ url: await sites.url(url) }),
   fencing: askForFencing,
 };
 

@@ -18,16 +18,18 @@ import {
 } from "./databases.ts";
 import type { Dialog } from "./dialog.ts";
 import { interview } from "./interview.ts";
+import { type SiteFlags, SiteQuestions } from "./sites.ts";
 
-export interface InitOptions extends DatabaseFlags {
+export interface InitOptions extends DatabaseFlags, SiteFlags {
   dryRun: boolean;
 }
 
 export async function init(session: Session, dialog: Dialog, options: InitOptions): Promise<void> {
   checkFlags(options);
+  const sites = new SiteQuestions(dialog, options, isInteractive());
   const api = session.api();
   const current = await api.intent.current.query();
-  const { yaml: proposed, secrets } = await interview({ api, dialog }, current.yaml);
+  const { yaml: proposed, secrets } = await interview({ api, dialog, sites }, current.yaml);
   const tools = { api, dialog, canAsk: isInteractive() };
   const { yaml, databases } = await askAboutDatabases(tools, { deployed: current.yaml, proposed }, options);
   const keys = databases.flatMap(({ key }) => key ?? []);

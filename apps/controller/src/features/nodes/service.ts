@@ -57,7 +57,8 @@ export function nodesService(options: NodesServiceOptions): ApiContext["nodes"] 
       const name = enrolledName(order.name, options.fleetCache);
       return makeToken(options, actor, { order: { ...order, name }, place: enrollmentTarget(name, options) });
     },
-    survey: (names, address) => Promise.all(names.map((name) => surveyMachine(options, name, address))),
+    survey: (names, address, url = null) =>
+      Promise.all(names.map((name) => surveyMachine(options, name, { address, url }))),
     testFencing: (actor, request) => testFencing(options, actor, request),
     tokenStatus: (id) => tokenStatus(options, id),
     replace: (actor, order) =>

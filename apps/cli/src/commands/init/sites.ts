@@ -1,0 +1,79 @@
+/** The flags and questions about a website's URL and sessions in `bulkhead init`. */
+
+import { type Answers, readSiteUrl, type SiteTrial, urlToTry } from "@bulkhead/core/proposal";
+import { Failure } from "../../failure.ts";
+import type { Dialog } from "./dialog.ts";
+
+export interface SiteFlags {
+  /** One for each website, in the order of the answers. */
+  url?: string[];
+  sharedSessions?: true;
+}
+
+const usageError = (message: string): Failure => new Failure(message, { exitCode: 2, wantsHint: false });
+
+export class SiteQuestions {
+  readonly #dialog: Dialog;
+  readonly #unusedUrls: string[];
+  readonly #sharesSessions: boolean;
+  /** False for piped answers, whose order must not change. */
+  readonly #canAsk: boolean;
+
+  /** Throws if the flags are invalid. */
+  constructor(dialog: Dialog, { url = [], sharedSessions }: SiteFlags, canAsk: boolean) {
+    for (const read of url.map(readSiteUrl))
+      if ("problem" in read) throw usageError(`--url: ${read.problem}`);
+    if (sharedSessions && url.length === 0 && !canAsk) throw usageError("--shared-sessions needs --url.");
+    this.#dialog = dialog;
+    this.#unusedUrls = [...url];
+    this.#sharesSessions = sharedSessions ?? false;
+    this.#canAsk = canAsk;
+  }
+
+  /** `rejected` is the site's previous URL, if any. It is the default, so that Enter tries it again after a fix. */
+  async url(rejected: string): Promise<string> {
+    const given = rejected === "" ? this.#unusedUrls.shift() : undefined;
+    if (given !== undefined) return given;
+    if (!this.#canAsk) {
+      if (rejected !== "") throw new Failure("Nothing was applied.");
+      return "";
+    }
+    if (rejected === "")
+      this.#dialog.say(
+        "Each host checks one page of the site every few seconds. Choose a cheap page that the application generates.",
+      );
+    const typed = await this.#dialog.ask(
+      'URL of the site, or "none":',
+      urlToTry(rejected).url ? rejected : "",
+    );
+    if (!/^(none|no|n|)$/i.test(typed)) return typed;
+    this.#dialog.say(
+      "Without a URL, Bulkhead may not notice when the application behind the web server fails.",
+    );
+    return "";
+  }
+
+  show({ results, warnings }: SiteTrial): void {
+    for (const { text } of results) this.#dialog.say(`  ${text}`);
+    for (const warning of warnings) this.#dialog.say(`Warning: ${warning}`);
+  }
+
+  /** Whether the admin wants to enter another URL after a warning about the page. */
+  async wantsOtherPage({ isDoubtful }: SiteTrial): Promise<boolean> {
+    return this.#canAsk && isDoubtful && !(await this.#dialog.confirm("Use this page anyway?", true));
+  }
+
+  async sessions(): Promise<Pick<Answers, "sharesSessions">> {
+    const question =
+      "Do the hosts share sessions, for example in a database or Redis? If not, each visitor stays on one host.";
+    return {
+      sharesSessions: this.#sharesSessions || (this.#canAsk && (await this.#dialog.confirm(question, false))),
+    };
+  }
+
+  /** Throws if a `--url` is left over. */
+  finish(): void {
+    if (this.#unusedUrls.length > 0)
+      throw usageError("Each --url needs a new website, but the answers add too few. Nothing was applied.");
+  }
+}
