@@ -11,7 +11,7 @@ import { proposeService, type Site, siteTrial, urlToTry } from "@bulkhead/core/p
 import { answersFor, sampleSite } from "@bulkhead/core/proposal/testing/site";
 import { checkHttp, checkTcp } from "@bulkhead/net";
 import { parseSurvey } from "@bulkhead/protocol";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { firstUrl, probedAddress, visitSite } from "./visit.ts";
 
 const ports = { http: 0, https: 0, app: 0, closed: 0 };
@@ -101,7 +101,7 @@ describe.skipIf(!existsSync(nginxPath))("a site behind nginx", () => {
     writeFileSync(join(folder, "nginx.conf"), config());
     nginx = spawn(nginxPath, ["-p", folder, "-c", "nginx.conf", "-e", "error.log"], { stdio: "inherit" });
     const target = { address: "127.0.0.1", port: ports.https, timeoutMs: 1000 };
-    await expect.poll(async () => (await checkTcp(target)).ok, { timeout: 20_000 }).toBe(true);
+    await vi.waitUntil(async () => (await checkTcp(target)).ok, 20_000);
   }, 30_000);
 
   afterAll(async () => {

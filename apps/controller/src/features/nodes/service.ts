@@ -57,7 +57,7 @@ export function nodesService(options: NodesServiceOptions): ApiContext["nodes"] 
       const name = enrolledName(order.name, options.fleetCache);
       return makeToken(options, actor, { order: { ...order, name }, place: enrollmentTarget(name, options) });
     },
-    survey: (names, address, url = null) =>
+    survey: (names, address, url) =>
       Promise.all(names.map((name) => surveyMachine(options, name, { address, url }))),
     testFencing: (actor, request) => testFencing(options, actor, request),
     tokenStatus: (id) => tokenStatus(options, id),

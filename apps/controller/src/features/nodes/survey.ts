@@ -32,11 +32,11 @@ function whyUnasked({ hub, live }: Sources, node: string): string | null {
 export async function surveyMachine(
   sources: Sources,
   node: string,
-  { address, url }: { address: string | null; url: string | null },
+  { address, url }: { address: string | null; url: string | undefined },
 ): Promise<SurveyedMachine> {
   const error = whyUnasked(sources, node);
   if (error !== null) return { node, error };
-  const args = { ...(address !== null && { address }), ...(url !== null && { url }) };
+  const args = { ...(address !== null && { address }), ...(url !== undefined && { url }) };
   const { code, message, data } = await sources.hub.command({ node, verb: "node.survey", args, timeoutMs });
   const survey = parseSurvey(data);
   return survey.ok
