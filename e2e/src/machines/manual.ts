@@ -24,7 +24,7 @@ const pages = [
   .map((name) => readFileSync(join(checkout, `docs/${name}.md`), "utf8"))
   .join("\n");
 
-export const playbook = (): string => /^```yaml\n(.*?)^```$/ms.exec(pages)?.[1] ?? "";
+export const playbook = (): string => /^```yaml\n(- name: .*?)^```$/ms.exec(pages)?.[1] ?? "";
 
 /** The ports in the table row for a kind of machine, such as "TCP 5403". */
 export function documentedPorts(machine: string): string[] {
