@@ -1,21 +1,9 @@
 /** A pair of VMs with watchdogs and no shared disk, set up with the commands and files in docs/guides/drbd.md. */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { checkout } from "../machines/manual.ts";
+import { blocksOf } from "./page-blocks.ts";
 import { createDatabase, db1, db2, witness } from "./pair-setup.ts";
 import { createDisk, type Vm } from "./vm.ts";
 
-const page = readFileSync(join(checkout, "docs/guides/drbd.md"), "utf8");
-
-/** The page's first code block that contains `text`. */
-function block(text: string): string {
-  const blocks = [...page.matchAll(/^( *)```\w+\n(.*?)^ *```$/gms)].map(([, indent = "", code = ""]) =>
-    code.replaceAll(new RegExp(`^${indent}`, "gm"), ""),
-  );
-  const found = blocks.find((code) => code.includes(text));
-  if (found === undefined) throw new Error(`docs/guides/drbd.md has no code block with "${text}".`);
-  return found;
-}
+const block = blocksOf("docs/guides/drbd.md");
 
 /** The page's fleet file, with timers that allow for emulation. */
 export const drbdFleetFile = block("type: drbd")

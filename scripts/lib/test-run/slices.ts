@@ -380,5 +380,7 @@ export const slices: readonly Slice[] = [
     run: (run) => onProduct(run, { pairs: null }, (env) => runBrowser(run, env, ["first-site.long"])),
   },
   { name: "npm-package", title: "The npm package", needs: "back", covers: ["src/packaged"], run: npmPackage },
-  ...["coverage", "first-fleet", "front", "pair", "replicated", "watchdog-drbd"].map(onVirtualMachines),
+  ...["coverage", "first-fleet", "front", "pair", "replicated", "uploads", "watchdog-drbd"].map(
+    onVirtualMachines,
+  ),
 ];
