@@ -18,6 +18,7 @@ const integration = [
   ),
   "apps/controller/src/features/deployments/planning/thread.test.ts",
   "apps/cli/src/bundle.test.ts",
+  "agents/node/src/inspect/visit.test.ts",
   "agents/mscs/src/{clients/client-mirror,inspector/facts/node-facts}.test.ts",
   "agents/mscs/src/ocf-!(replicated-rules).test.ts",
   "agents/mscs/src/{operations/operations,inspector/postgres/collector}.test.ts",

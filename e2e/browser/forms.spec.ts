@@ -186,3 +186,22 @@ test("New service refuses a taken address, and shows the plan for a free one", a
   await expect(own.locator("main")).toContainText("Ready to apply: ");
   await own.context().close();
 });
+
+test("New service shows what each host answers for a URL, before the plan", async ({ browser }) => {
+  const own = await signIn(browser, problems);
+  await own.goto("/services/new");
+  for (const name of ["web-1", "web-2", "web-3"]) await own.getByRole("checkbox", { name }).check();
+  await own.getByLabel("Which address?").fill("10.77.0.101");
+  const tryUrl = async (url: string, text: string) => {
+    await own.getByLabel("Which URL?").fill(url);
+    await own.getByRole("button", { name: "Try the URL" }).click();
+    await expect(own.getByText(text)).toBeVisible();
+  };
+  await tryUrl("admin:secret@shop.example.org", "Remove the user name and password");
+  await tryUrl("shop.example.org/stopped", "web-3: http://shop.example.org/stopped returns status 502");
+  await tryUrl("shop.example.org", "looks like a static or cached file");
+  await own.getByRole("button", { name: "Show the plan" }).click();
+  await expect(own.locator("main")).toContainText("Ready to apply: ");
+  await expect(own.locator("main")).toContainText("shop.example.org");
+  await own.context().close();
+});

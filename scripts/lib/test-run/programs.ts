@@ -21,6 +21,7 @@ export const systemBuilder: Programs = {
 export const integrationPrograms: Programs = {
   curl: "curl",
   jq: "jq",
+  "/usr/sbin/nginx": "nginx-light",
   zsh: "zsh",
   fish: "fish",
   ...keepalived,

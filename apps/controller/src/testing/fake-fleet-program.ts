@@ -10,6 +10,7 @@ import { join } from "node:path";
 import type { MachineReport } from "@bulkhead/core/doctor";
 import { supportedFeatures } from "@bulkhead/core/fields";
 import type { Prediction } from "@bulkhead/core/mscs";
+import type { Visit } from "@bulkhead/core/proposal";
 import { FakeAgent } from "./fake-agent.ts";
 import { reportFault } from "./fake-faults.ts";
 import { addressOf, nodeNames } from "./fleet-file.ts";
@@ -47,6 +48,13 @@ const prediction: Prediction = {
   warnings: [],
 };
 
+/** Every page is a static file, except for `/stopped`. */
+function visitOf(asked: string, address: string): Visit {
+  const { href: url, pathname } = new URL(asked, "http://unused");
+  const status = pathname === "/stopped" ? 502 : 200;
+  return { outcome: "response", address, url, ports: [80], status, ms: 12, redirects: 0, looksStatic: true };
+}
+
 async function enroll(name: string): Promise<FakeAgent> {
   const address = addressOf(name);
   const agent = new FakeAgent({ baseUrl, machineId: `machine-${name}`, address, statusEveryMs: 1_000 });
@@ -74,8 +82,18 @@ async function enroll(name: string): Promise<FakeAgent> {
     "node.inspect": inspection,
     "mscs.whatIf": prediction,
   };
-  agent.answer = (command) =>
-    command.verb in results ? { code: "ok", message: "", data: results[command.verb] } : answer(command);
+  agent.answer = (command) => {
+    const {
+      verb,
+      args: { url },
+    } = command;
+    if (!(verb in results)) return answer(command);
+    return {
+      code: "ok",
+      message: "",
+      data: { ...results[verb], ...(url && { visit: visitOf(url, address) }) },
+    };
+  };
   await agent.enrol((await post<{ token: string }>("nodes.createToken", { name, ttlMinutes: 5 })).token);
   agent.connect();
   await waitFor(() => must(agent.isWelcome, `${name} is connected`));
