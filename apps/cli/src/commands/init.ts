@@ -9,7 +9,7 @@ export function addInit(program: Command, session: Session): void {
     .command("init")
     .description("set up new services on enrolled machines, by answering a few questions for each")
     .option(
-      "--url <url>",
+      "--site-url <url>",
       "the URL of a new website, which each host must serve; repeat it for several websites",
       (url: string, earlier: string[] = []) => [...earlier, url],
     )

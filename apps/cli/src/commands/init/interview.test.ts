@@ -62,7 +62,7 @@ it("offers its own suggestion again after a rejected answer", async () => {
 
 it("takes a script's URL and sessions from the flags, and asks nothing new", async () => {
   const { said, yaml } = await answer(["", address], {
-    flags: { url: ["shop.example.org"], sharedSessions: true },
+    flags: { siteUrl: ["shop.example.org"], sharedSessions: true },
   });
   expect(said).toEqual(
     nodes.map(({ name }) => `  ${name}: https://shop.example.org/home returns status 200 in 200 ms.`),
@@ -96,10 +96,10 @@ it("proposes a rule for each port if the admin gives up on the URL", async () =>
 });
 
 it.each<[SiteFlags, string]>([
-  [{ url: ["ftp://shop"] }, "--url: The URL must start"],
-  [{ url: [""] }, "--url: Enter a URL"],
-  [{ sharedSessions: true }, "needs --url"],
-  [{ url: ["a.example.org", "b.example.org"] }, "Each --url needs a new website"],
+  [{ siteUrl: ["ftp://shop"] }, "--site-url: The URL must start"],
+  [{ siteUrl: [""] }, "--site-url: Enter a URL"],
+  [{ sharedSessions: true }, "needs --site-url"],
+  [{ siteUrl: ["a.example.org", "b.example.org"] }, "Each --site-url needs a new website"],
 ])("refuses %j", async (flags, message) => {
   await expect(answer(["", address], { flags })).rejects.toThrow(message);
 });

@@ -6,7 +6,7 @@ import type { Dialog } from "./dialog.ts";
 
 export interface SiteFlags {
   /** One for each website, in the order of the answers. */
-  url?: string[];
+  siteUrl?: string[];
   sharedSessions?: true;
 }
 
@@ -20,10 +20,11 @@ export class SiteQuestions {
   readonly #canAsk: boolean;
 
   /** Throws if the flags are invalid. */
-  constructor(dialog: Dialog, { url = [], sharedSessions }: SiteFlags, canAsk: boolean) {
+  constructor(dialog: Dialog, { siteUrl: url = [], sharedSessions }: SiteFlags, canAsk: boolean) {
     for (const read of url.map(readSiteUrl))
-      if ("problem" in read) throw usageError(`--url: ${read.problem}`);
-    if (sharedSessions && url.length === 0 && !canAsk) throw usageError("--shared-sessions needs --url.");
+      if ("problem" in read) throw usageError(`--site-url: ${read.problem}`);
+    if (sharedSessions && url.length === 0 && !canAsk)
+      throw usageError("--shared-sessions needs --site-url.");
     this.#dialog = dialog;
     this.#unusedUrls = [...url];
     this.#sharesSessions = sharedSessions ?? false;
@@ -71,9 +72,11 @@ export class SiteQuestions {
     };
   }
 
-  /** Throws if a `--url` is left over. */
+  /** Throws if a `--site-url` is left over. */
   finish(): void {
     if (this.#unusedUrls.length > 0)
-      throw usageError("Each --url needs a new website, but the answers add too few. Nothing was applied.");
+      throw usageError(
+        "Each --site-url needs a new website, but the answers add too few. Nothing was applied.",
+      );
   }
 }
