@@ -1,9 +1,9 @@
 /** The systemd units whose logs Bulkhead shows for a node, and those that it restarts. */
-import { backupUnit, fullUnitName } from "./fleet/unit-names.ts";
+import { backupUnit, fullUnitName, workerUnits } from "./fleet/unit-names.ts";
 import { pairsWithTerms } from "./fleet/witness-policy.ts";
 import type { NodePolicy } from "./plan/types.ts";
 import { probesOf } from "./probes/index.ts";
-import type { WlbsPolicy, WorkerPolicy } from "./wlbs/types.ts";
+import type { WlbsPolicy } from "./wlbs/types.ts";
 
 const agentUnits = ["bulkhead-agent", "bulkhead-agent-update", "bulkhead-agent-back", "bulkhead-patch"];
 const frontUnits = ["bulkhead-drain", "bulkhead-nonlocal-bind"];
@@ -23,14 +23,6 @@ export function readableUnits(policy: NodePolicy | null): string[] {
 export function serverUnits({ rules }: Pick<WlbsPolicy, "rules">): string[] {
   return [...new Set(rules.flatMap(({ unit }) => (unit ? fullUnitName(unit) : [])))];
 }
-
-type Worker = Pick<WorkerPolicy, "unit">;
-
-/** A timer writes no log of its own. */
-export const workerLogUnit = ({ unit }: Worker): string => unit.replace(/\.timer$/, ".service");
-
-/** A worker's unit and, for a timer, the service of the same name. */
-export const workerUnits = (worker: Worker): string[] => [...new Set([worker.unit, workerLogUnit(worker)])];
 
 function serviceUnits(policy: NodePolicy | null): string[] {
   if (policy?.service === "wlbs") {

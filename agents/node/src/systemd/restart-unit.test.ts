@@ -6,6 +6,12 @@ const policy = {
   rules: [{ unit: "nginx" }, { unit: "pacemaker" }, { unit: "reboot.target" }, {}] as PortRule[],
 };
 
+it("restarts a worker's timer", async () => {
+  const worker = { name: "cleanup", unit: "cleanup.timer", failback: false, stopTimeoutS: 5, priorities: [] };
+  const result = await restartUnit("cleanup.timer", { rules: [], workers: [worker] }, async () => "");
+  expect(result.code).toBe("ok");
+});
+
 it("restarts a rule's unit, even one that has reached its start limit", async () => {
   const systemctl = vi.fn(async () => "");
   expect((await restartUnit("nginx.service", policy, systemctl)).code).toBe("ok");

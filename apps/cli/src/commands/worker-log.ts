@@ -1,6 +1,5 @@
 /** Finds the log of a worker: that of its unit on the host that runs it, or on which it fails. */
-import { workerLogUnit } from "@bulkhead/core/fields";
-import { shellLine } from "@bulkhead/core/fleet";
+import { shellLine, workerLogUnit } from "@bulkhead/core/fleet";
 import { fullName, nodeKinds, resolveName, whyUnusable } from "@bulkhead/core/names";
 import { Failure } from "../failure.ts";
 import { loadNames } from "../fleet-names.ts";

@@ -24,3 +24,11 @@ export function isWorkerUnit(unit: string): boolean {
 
 export const backupUnit = (stanza: string, type: string): string =>
   `bulkhead-backup-${stanza}-${type}.service`;
+
+/** A timer writes no log of its own. */
+export const workerLogUnit = ({ unit }: { unit: string }): string => unit.replace(/\.timer$/, ".service");
+
+/** A worker's unit and, for a timer, the service of the same name. */
+export const workerUnits = (worker: { unit: string }): string[] => [
+  ...new Set([worker.unit, workerLogUnit(worker)]),
+];

@@ -1,8 +1,7 @@
 /** The reasons and fixes of a worker's states. */
 import { type Fix, fixTo, fixWith } from "../fixes/fix.ts";
 import type { FixAction } from "../fixes/fix-action.ts";
-import { defineMessages } from "../fleet/index.ts";
-import { workerLogUnit } from "../node-units.ts";
+import { defineMessages, workerLogUnit } from "../fleet/index.ts";
 import { formatRuleTarget } from "../wlbs/query/target.ts";
 import type { WorkerPolicy, WorkerView } from "../wlbs/types.ts";
 import { detailOf, details, having, is, names, ownersOf } from "./nodes.ts";

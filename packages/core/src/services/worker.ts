@@ -1,5 +1,5 @@
 /** Decides the state of a worker from the reports of its cluster's hosts. */
-import { workerUnits } from "../node-units.ts";
+import { workerUnits } from "../fleet/index.ts";
 import type { WlbsPolicy, WorkerPolicy, WorkerView } from "../wlbs/types.ts";
 import type { HostEvidence } from "./host.ts";
 import { having, is, ownersOf } from "./nodes.ts";

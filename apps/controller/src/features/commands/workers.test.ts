@@ -68,7 +68,7 @@ beforeAll(async () => {
       send(frame);
     };
   }
-  expect(await story.rig.deploy(withWorker("unit: jobs"))).toMatchObject({ state: "done" });
+  expect(await story.rig.deploy(withWorker("unit: jobs, uses: [web/http]"))).toMatchObject({ state: "done" });
 }, 90_000);
 
 it("shows the worker and its log, without a port", async () => {
@@ -79,6 +79,7 @@ it("shows the worker and its log, without a port", async () => {
   const { out } = await run(["show", "web/jobs"]);
   expect(out).toMatch(/Unit: jobs.service\n.*\nweb-1 +running\s+web-2 +standby/);
   expect(out).not.toMatch(/port|outside/i);
+  expect((await worker())?.uses).toEqual(["web/http"]);
   expect((await run(["logs", "web/jobs"])).out).toContain("job done on web-1");
 });
 
@@ -123,7 +124,7 @@ it("restarts it where it runs, and retries it if it fails everywhere", async () 
   await eventually(async () => expect((await worker())?.state).toBe("up"));
 });
 
-it("names a host on which it is drained, and warns before the last one", async () => {
+it("names a host on which it is drained, and protects the last host", async () => {
   for (const host of ["web-2", "web-3"])
     expect((await run(["wlbs", "drain", host, "jobs", "--wait"])).code).toBe(0);
   expect((await story.snapshot()).problems.filter(({ code }) => code === "worker-disabled")).toHaveLength(2);
@@ -131,6 +132,10 @@ it("names a host on which it is drained, and warns before the last one", async (
   expect((await story.rig.query<string[]>("wlbs.warnings", order)).data.join()).toContain(
     "leaves web/jobs without",
   );
+  expect(await run(["maintain", "web-1", "--yes"])).toMatchObject({
+    code: 1,
+    err: expect.stringContaining("last healthy host of web/jobs"),
+  });
   expect((await run(["wlbs", "enable", "web", "jobs"])).code).toBe(0);
 });
 

@@ -91,10 +91,10 @@ async function handOver(options: Options, move: Move): Promise<CommandResult> {
   const result =
     typeof election.value === "string" ? await awaitStart(options, move, election.value) : election.value;
   if (stuck.length === 0) return result;
-  const enable = shellLine(["wlbs", "enable", `${move.policy.cluster}:${stuck[0]}`, move.worker.name]);
+  const enable = ["wlbs", "enable", `${move.policy.cluster}:${stuck[0]}`, move.worker.name];
   return {
     code: "failed",
-    message: `${result.message} It may still be disabled on ${formatList(stuck)}. To enable it, run: bulkhead ${enable}`,
+    message: `${result.message} It may still be disabled on ${formatList(stuck)}. To enable it, run: bulkhead ${shellLine(enable)}`,
   };
 }
 
