@@ -6,7 +6,7 @@ import { sharedFile } from "../machines/installed.ts";
 import { expectSuccess } from "../machines/steps.ts";
 import { labData, runProgram, until } from "../system.ts";
 
-const [host, address, name] = ["web-1", "10.77.0.1", "s3.example.test"];
+const name = "s3.example.test";
 export const s3 = {
   endpoint: `${name}:8443`,
   bucket: "backups",
@@ -16,7 +16,11 @@ export const s3 = {
 };
 
 /** `clients` get its name and its certificate. */
-export async function startS3(clients: readonly string[]): Promise<void> {
+export async function startS3(
+  clients: readonly string[],
+  host = "web-1",
+  address = "10.77.0.1",
+): Promise<void> {
   const prefix = join(labData, "seaweedfs");
   const source = ["--override-channels", "--channel", "conda-forge", "seaweedfs"];
   await expectSuccess(runProgram("micromamba", ["create", "--yes", "--prefix", prefix, ...source]));

@@ -19,15 +19,19 @@ export class Guide {
   constructor(page: string, values: Record<string, string | number>) {
     const text = readFileSync(join(checkout, page), "utf8");
     const examples = new RegExp(`\\b(${Object.keys(values).join("|")})\\b`, "g");
-    this.blocks = [...text.matchAll(/^ *```\w+\n(.*?)^ *```$/gms)].map(([, code = ""]) =>
-      code.replaceAll(/^ +/gm, "").replaceAll(examples, (word) => String(values[word])),
+    this.blocks = [...text.matchAll(/^( *)```\w+\n(.*?)^ *```$/gms)].map(([, indent, code = ""]) =>
+      code
+        .replaceAll(new RegExp(`^${indent}`, "gm"), "")
+        .replaceAll(examples, (word) => String(values[word])),
     );
     this.unused = new Set(this.blocks);
   }
 
-  /** The first block that contains `text`. */
-  block(text: string): string {
-    const found = this.blocks.find((code) => code.includes(text));
+  /** The first block that contains or matches `text`. */
+  block(text: string | RegExp): string {
+    const found = this.blocks.find((code) =>
+      typeof text === "string" ? code.includes(text) : text.test(code),
+    );
     if (found === undefined) throw new Error(`The guide has no code block with "${text}".`);
     this.unused.delete(found);
     return found;

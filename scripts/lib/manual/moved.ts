@@ -22,6 +22,9 @@ export const mergedPages: Record<string, string> = {
 /** Sections that were renamed or moved: for each released page, the old anchor and its new place. */
 export const movedSections: Record<string, Record<string, string>> = {
   "getting-started/production": { "set-up-alerts-and-backups": "getting-started/production#set-up-alerts" },
+  "guides/routine-work": {
+    "renew-certificates-on-a-front-cluster": "guides/move-an-application-in#6-renew-the-certificates",
+  },
   "getting-started/install": {
     "install-the-nodes-packages": "guides/manual-setup#install-the-nodes-packages",
     "enroll-with-ansible": "guides/manual-setup#enroll-with-ansible",

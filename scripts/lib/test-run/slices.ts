@@ -286,13 +286,7 @@ export const slices: readonly Slice[] = [
   slice("planned-routine", "Checks of backups, and the guide to routine work", {
     ...plannedLab,
     files: ["backups", "routine"],
-    programs: {
-      pgbackrest: "pgbackrest",
-      certbot: "certbot",
-      pebble: "pebble",
-      sshd: "openssh-server",
-      haproxy: "haproxy",
-    },
+    programs: { pgbackrest: "pgbackrest", haproxy: "haproxy" },
   }),
   slice("crash", "A rollback whose controller is killed", { folder: "crash" }),
   ...halves("replica-faults", "Faults of a replicated pair", {
@@ -365,6 +359,10 @@ export const slices: readonly Slice[] = [
       programs: systemBuilder,
     }),
   ),
+  slice("application", "MediaWiki moves in by the guide, and is used through faults and releases", {
+    folder: "application",
+    programs: systemBuilder,
+  }),
   slice("database-page", "A database's page in the console", {
     folder: "replicated",
     files: ["database-page"],

@@ -1,0 +1,103 @@
+/** The steps of docs/guides/move-an-application-in.md, with the guide's own commands. */
+import { expect } from "vitest";
+import { type Document, parse, parseDocument } from "yaml";
+import { awaitFollowers } from "../databases/following.ts";
+import { typed } from "../databases/site.ts";
+import { servedBy, snapshot, waitForHealthyPair, webHosts } from "../fleet.ts";
+import { pair, sh, witness } from "../machines/first-site.ts";
+import { copyDirectory } from "../postgresql/guides.ts";
+import { patience } from "../replicated/pair.ts";
+import { until, vip } from "../system.ts";
+import {
+  asRoot,
+  controller,
+  databaseAddress,
+  guide,
+  oldServer,
+  password,
+  pointSiteAt,
+  publish,
+  siteName,
+  write,
+} from "./machines.ts";
+
+export const onHosts = (script: string): Promise<string[]> =>
+  Promise.all(webHosts.map((host) => asRoot(host, script)));
+
+const type = (text: string, ...answers: string[]): Promise<string> =>
+  typed(guide.block(text).trim(), { answers });
+
+export async function stateOf(id: string): Promise<string | undefined> {
+  return (await snapshot()).services.find((service) => service.id === id)?.state;
+}
+
+export async function allIsUp(): Promise<void> {
+  const notUp = async () => (await snapshot()).services.filter(({ state }) => state !== "up");
+  await expect.poll(notUp, { ...patience, interval: 1000 }).toEqual([]);
+  await until("all hosts to serve", () => servedBy(webHosts));
+}
+
+async function editFleet(edit: (file: Document) => void): Promise<void> {
+  const file = parseDocument(await sh(controller, "bulkhead export"));
+  edit(file);
+  await write(controller, "/root/fleet.yaml", String(file));
+  await typed(`${guide.block("bulkhead apply").trim()} --yes`);
+}
+
+export async function moveDatabase(): Promise<void> {
+  await type("bulkhead init\n", "2", pair.join(" "), witness, databaseAddress, "n", "yes");
+  await waitForHealthyPair();
+  const admit = `setsid --wait ${guide.block("createuser")}`;
+  await sh(oldServer, admit, `${password}\n${password}\n`);
+  await typed(`${guide.block("database follow").trim()} --yes`, { answers: [password] });
+  await awaitFollowers();
+  await asRoot(oldServer, guide.block("wgDBserver"));
+  await typed(`${guide.block("database cutover").trim()} --yes`);
+}
+
+export async function shareState(): Promise<void> {
+  for (const step of ["wgSessionCacheType", "umask 077", "images.old"])
+    await asRoot(oldServer, guide.block(step));
+}
+
+export async function setUpHosts(): Promise<void> {
+  await asRoot(oldServer, guide.block("tar -czPf"));
+  for (const host of webHosts) await copyDirectory(oldServer, host, "/root/wiki.tar.gz");
+  await onHosts(guide.block("tar -xzPf"));
+}
+
+export async function deploySite(): Promise<void> {
+  await type("init --url", "1", webHosts.join(" "), vip, "n", "yes");
+  await editFleet((file) => {
+    const rule = ["wlbs", "web", "rules", "site"];
+    const { probes, uses } = parse(guide.block("mount: {").replace("...", ""));
+    file.setIn([...rule, "probes"], [file.getIn([...rule, "probe"]), ...probes.slice(1)]);
+    file.deleteIn([...rule, "probe"]);
+    file.setIn([...rule, "uses"], uses);
+    file.setIn(["wlbs", "web", "heartbeat"], "virtual");
+    file.setIn(["mscs", "data", "timing"], "virtual");
+  });
+  await allIsUp();
+  await pointSiteAt(vip);
+}
+
+export const serials = (): Promise<string[]> =>
+  onHosts(
+    `openssl s_client -connect localhost:443 -servername ${siteName} </dev/null | openssl x509 -noout -serial`,
+  );
+
+export async function issueCertificates(): Promise<void> {
+  await onHosts(guide.block("show_account"));
+  for (const host of webHosts) await asRoot(host, guide.block("--force-renewal"));
+}
+
+export async function addWorker(): Promise<void> {
+  await asRoot(oldServer, guide.block(/^systemctl disable --now mediawiki-jobrunner/));
+  await editFleet((file) => file.setIn(["wlbs", "web", "workers"], parse(guide.block("workers:")).workers));
+}
+
+export async function prepareReleases(): Promise<void> {
+  await publish("1.0");
+  for (const host of webHosts) await write(host, "/etc/bulkhead/release", guide.block("pipefail"));
+  await onHosts(guide.block("chmod 755"));
+}
