@@ -1,7 +1,7 @@
 /** What exists before the guide begins: a wiki on one server, enrolled machines, an ACME authority, S3 storage and a build server. */
 import { afterAll, beforeAll, beforeEach } from "vitest";
 import { s3, startS3 } from "../databases/s3.ts";
-import { webHosts } from "../fleet.ts";
+import { owner, webHosts } from "../fleet.ts";
 import { keepJournalsOnFailure } from "../journals.ts";
 import type { Background } from "../machines/background.ts";
 import { bareSystem } from "../machines/bare-system.ts";
@@ -9,7 +9,7 @@ import { pair, witness } from "../machines/first-site.ts";
 import { buildPackage, enrollAsPrinted, installController, runOn } from "../machines/installed.ts";
 import { bootOnly, setUpWebServer, startMachines, waitUntilOnline } from "../machines/steps.ts";
 import { copyDirectory, Guide } from "../postgresql/guides.ts";
-import { installed, outputOf } from "../system.ts";
+import { installed, outputOf, until } from "../system.ts";
 
 export const controller = witness;
 export const [oldServer, oldAddress] = ["db-3", "10.77.0.13"];
@@ -37,15 +37,22 @@ export const asRoot = (node: string, script: string): Promise<string> =>
 export const write = (node: string, file: string, text: string): Promise<string> =>
   outputOf(node, ["sh", "-c", 'cat >"$0"', file], text);
 
+export async function rowsOf(query: string): Promise<string[]> {
+  const psql = ["runuser", "-u", "postgres", "--", "psql", "-XAt", "wiki", "-c", query];
+  return (await outputOf(await until("a primary", owner), psql)).trim().split("\n");
+}
+
 /** Stands in for DNS. */
 export const pointSiteAt = (address: string): Promise<string> =>
   asRoot("client", `sed -i '/ ${siteName}$/d' /etc/hosts; echo ${address} ${siteName} >>/etc/hosts`);
 
-/** `code` is PHP that each request runs. */
+/** `code` is PHP that each request runs. The version's migration notes that it ran. */
 export async function publish(version: string, code = ""): Promise<void> {
   const header = `if (PHP_SAPI !== "cli") header("X-Version: ${version}");`;
   await write(storage, "/tmp/settings.php", `<?php ${header} ${code}`);
-  await asRoot(storage, `tar -C /tmp -czf /var/www/html/wiki-${version}.tar.gz settings.php`);
+  const migration = `CREATE TABLE IF NOT EXISTS migrations (version text);\nINSERT INTO migrations VALUES ('${version}');\n`;
+  await write(storage, "/tmp/migrate.sql", migration);
+  await asRoot(storage, `tar -C /tmp -czf /var/www/html/wiki-${version}.tar.gz settings.php migrate.sql`);
 }
 
 const trust = (node: string, files: string): Promise<string> =>

@@ -2,11 +2,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { owner } from "../fleet.ts";
 import { sharedFile } from "../machines/installed.ts";
 import { patience } from "../replicated/pair.ts";
-import { outputOf, until } from "../system.ts";
-import { asRoot, password, siteName, write } from "./machines.ts";
+import { asRoot, password, rowsOf, siteName, write } from "./machines.ts";
 
 export interface Request {
   id: string;
@@ -58,8 +56,7 @@ export async function expectNothingLost(): Promise<void> {
     requestsSince(0).flatMap((each) => (each.operation === operation ? (each.saved ?? []) : []));
   const [edits, uploads] = [saved("edit"), saved("upload")];
   const summaries = `SELECT comment_text FROM mediawiki.revision JOIN mediawiki.comment ON comment_id = rev_comment_id`;
-  const psql = ["runuser", "-u", "postgres", "--", "psql", "-XAt", "wiki", "-c", summaries];
-  const stored = new Set((await outputOf(await until("a primary", owner), psql)).split("\n"));
+  const stored = new Set(await rowsOf(summaries));
   expect(edits.filter((edit) => !stored.has(edit))).toEqual([]);
   await write("client", "/root/uploads", `${uploads.join("\n")}\n`);
   const lost = await asRoot(

@@ -7,7 +7,7 @@ import { owner, snapshot, waitForHealthyPair, webHosts } from "../fleet.ts";
 import { sharedFile } from "../machines/installed.ts";
 import { lose, patience } from "../replicated/pair.ts";
 import { lab, until } from "../system.ts";
-import { asRoot, controller, guide, oldServer, publish, siteName, useOldSite } from "./machines.ts";
+import { asRoot, controller, guide, oldServer, publish, rowsOf, siteName, useOldSite } from "./machines.ts";
 import {
   addWorker,
   allIsUp,
@@ -210,6 +210,8 @@ it("names a host that missed a release, and lets it catch up", async () => {
   await withoutErrors(() => typed("bulkhead release web --yes"));
   expect(await versions()).toEqual(["2.2", "2.2", "2.2"]);
   await expect.poll(() => problems("version-differs"), slowly).toEqual([]);
+  const migrations = await rowsOf("SELECT count(*) FROM mediawiki.migrations GROUP BY version");
+  expect(migrations).toEqual(Array(13).fill("1"));
   await allIsUp();
 });
 
