@@ -67,7 +67,7 @@ export async function setUpHosts(): Promise<void> {
 }
 
 export async function deploySite(): Promise<void> {
-  await type("init --url", "1", webHosts.join(" "), vip, "n", "yes");
+  await type("init --site-url", "1", webHosts.join(" "), vip, "n", "yes");
   await editFleet((file) => {
     const rule = ["wlbs", "web", "rules", "site"];
     const { probes, uses } = parse(guide.block("mount: {").replace("...", ""));
