@@ -54,7 +54,7 @@ export class CertificateWatch {
 
   async #compare(target: OutsideTarget): Promise<void> {
     const { observers, clock, feed } = this.#options;
-    const watched = this.#watched.get(target.service) ?? { seen: new Map(), problems: [] };
+    const watched: Watched = this.#watched.get(target.service) ?? { seen: new Map(), problems: [] };
     const check = certificateCheck(target);
     this.#watched.set(target.service, watched);
     const answers = (target.front?.policy.hosts ?? []).map(async ({ node }) => {
