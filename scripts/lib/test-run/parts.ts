@@ -55,7 +55,7 @@ export const ciParts: readonly Part[] = [
     title: "A lab with a shared disk, on this machine's system",
     needs: "front",
     programs: keepalived,
-    covers: ["audit-export", "drill", "patch", "release", "truth-judge"].map(
+    covers: ["audit-export", "drill", "patch", "release", "truth-judge", "workers"].map(
       (file) => `src/lab/${file}.test.ts`,
     ),
     run: sharedDisk,

@@ -229,7 +229,6 @@ export const slices: readonly Slice[] = [
   ]),
   inLab("truth", "Reports against a client's record", ["truth", "outside", "evidence.long"]),
   inLab("rollback", "Rollbacks and the doctor", ["rollback", "doctor"]),
-  inLab("workers", "Handovers and failures of a worker", ["workers"]),
   inLab("keepalived", "Switches from keepalived", ["keepalived"]),
   inLab("pair-commands", "Commands and faults of a pair", [
     "pair-commands",

@@ -156,6 +156,7 @@ export class Systemd implements WorkerSystem {
     }
     await run("systemctl", "daemon-reload");
     rmSync(runtimeFile(worker, "exits"), { force: true });
+    if (dropIns().length === 0) rmSync(this.#script, { force: true });
   }
 
   async startGuard(worker: string, units: readonly string[], stopTimeoutS: number): Promise<void> {
