@@ -11,7 +11,11 @@ class Cluster {
   readonly lab: WlbsLab;
   readonly workers: SimWorker[];
 
-  constructor(seed: number, hosts: number, policy: Partial<WlbsPolicy> = {}, failback = false) {
+  constructor(
+    seed: number,
+    hosts: number,
+    { failback = false, ...policy }: Partial<WlbsPolicy> & { failback?: boolean } = {},
+  ) {
     const priorities = Array.from({ length: hosts }, (_, index) => ({
       hostId: index + 1,
       priority: index + 1,
@@ -131,7 +135,11 @@ const seeds = Array.from({ length: Number(process.env["WORKER_SEEDS"] ?? 12) }, 
 test.each(seeds)("random faults, seed %i", (seed) => {
   const partition = seed % 2 === 0 ? "serve" : "majority";
   const heartbeat = seed % 3 === 0 ? heartbeatPresets.default : heartbeatPresets.virtual;
-  const cluster = new Cluster(seed, 3 + (seed % 5 === 0 ? 2 : 0), { partition, heartbeat }, seed % 4 < 2);
+  const cluster = new Cluster(seed, 3 + (seed % 5 === 0 ? 2 : 0), {
+    partition,
+    heartbeat,
+    failback: seed % 4 < 2,
+  });
   const { lab, workers } = cluster;
   const faults = Object.entries({ ...planned, ...failures, deaf });
   const pick = <T>(items: readonly T[]): T => items[Math.floor(lab.random.next() * items.length)]!;

@@ -77,6 +77,7 @@ stop)
   done
   # KillMode=process leaves children behind.
   systemctl kill --signal=KILL -- "$@" 2>/dev/null
+  systemctl reset-failed -- "$@" 2>/dev/null
   ;;
 esac
 exit 0

@@ -65,6 +65,14 @@ async function run(program: string, ...args: string[]): Promise<string> {
 const show = async (...units: string[]): Promise<Properties[]> =>
   parseShow(await run("systemctl", "show", `--property=${shownProperties}`, "--", ...units));
 
+/** systemd 252 logs an error whenever it is asked about a transient unit that no longer exists. */
+async function readGuard(worker: string): Promise<UnitFacts["guard"]> {
+  const unit = `${guardName(worker)}.service`;
+  if (!existsSync(join("/run/systemd/transient", unit))) return "inactive";
+  const [guard = {}] = await show(unit);
+  return activityOf(guard);
+}
+
 /** Returns false if the file is already up to date. The modes are explicit because of the agent's umask. */
 function write(file: string, text: string): boolean {
   if (existsSync(file) && readFileSync(file, "utf8") === text) return false;
@@ -115,7 +123,8 @@ export class Systemd implements WorkerSystem {
 
   async read(worker: string): Promise<UnitFacts> {
     // The guard comes first: if it has exited by then, it starts and stops nothing afterward.
-    const [guard = {}, own = {}] = await show(`${guardName(worker)}.service`, worker);
+    const guard = await readGuard(worker);
+    const [own = {}] = await show(worker);
     const service = worker.endsWith(".timer") ? own["Unit"] || worker.replace(/timer$/, "service") : worker;
     const [ofService = {}] = service === worker ? [own] : await show(service);
     return {
@@ -123,7 +132,7 @@ export class Systemd implements WorkerSystem {
       missing: own["LoadState"] !== "loaded" ? worker : ofService["LoadState"] !== "loaded" ? service : null,
       activity: activityOf(own),
       isStopped: [own, ofService].every((each) => activityOf(each) === "inactive"),
-      guard: activityOf(guard),
+      guard,
       exits: this.#takeExits(worker, ofService).map((line) => exitFailure(service, line, ofService)),
     };
   }
