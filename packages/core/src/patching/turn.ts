@@ -186,7 +186,7 @@ export class Turn {
   }
 
   /** Stops without returning the machine to service. */
-  leave(progress: Progress, why: Message, state: "failed" | "canceled" = "failed"): Decision {
+  leave(progress: Progress, why: Message, state: "failed" | "canceled" | "skipped" = "failed"): Decision {
     const { machine, isUndoable } = this.input;
     const isFinal = !(isUndoable && progress.isChanged);
     const isLeftOut = canDrain(machine) && progress.before === "serving" && machine.standing !== "serving";

@@ -68,6 +68,14 @@ describe("a host", () => {
     expect(model.run("web-3", releaseDefaults).state).toBe("skipped");
   });
 
+  it("is skipped if it goes down during its drain", () => {
+    const model = releasing();
+    model.onSend = (action) => {
+      if (action === "wlbs.drainstop") model.node("web-1").offUntil = Number.POSITIVE_INFINITY;
+    };
+    expect(model.run("web-1", releaseDefaults)).toMatchObject({ state: "skipped", isLeftOut: true });
+  });
+
   it("gets the version and stays out if it was stopped, and is skipped in maintenance", () => {
     const model = releasing();
     model.node("web-1").standing = "out";

@@ -64,7 +64,7 @@ function withoutDownPeers({ fleet, machine }: TurnInput): PatchFleet {
 function phase(turn: Turn, progress: Progress, installation: Installation): Decision {
   switch (progress.phase) {
     case "drain":
-      return afterDrain(drain(turn, progress), progress, installation);
+      return skipIfDown(turn, progress) ?? afterDrain(drain(turn, progress), progress, installation);
     case "update":
       return install(turn, progress, installation);
     case "return":
@@ -101,6 +101,13 @@ function begin(turn: Turn, { version, isCatchUp, undoes }: Installation): Decisi
   const decision = check(turn, refuseOldAgent(machine));
   if (decision.kind !== "store") return decision;
   return { ...decision, progress: { ...decision.progress, failing: having("fails") } };
+}
+
+/** The host has not been changed yet. It may have received its drain, and would then stay stopped when it is back. */
+function skipIfDown(turn: Turn, progress: Progress): Decision | null {
+  const { machine } = turn.input;
+  if (!turn.hasHeld("down", !machine.isReporting, reconnectMs)) return null;
+  return turn.leave(progress, sayRelease("down", machine.name), "skipped");
 }
 
 /** An undo only has to restore what the host did before the release. */
