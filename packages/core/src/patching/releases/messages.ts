@@ -34,6 +34,7 @@ export const sayRelease = defineMessages({
   released: (cluster: string, version: string) => `The version of ${cluster} is ${version}.`,
   missed: (cluster: string, nodes: string[]) =>
     `Skipped: ${formatList(nodes)}. To catch up later, run bulkhead release ${shellWord(cluster)}`,
+  failed: () => "The release failed.",
   canceled: (by: string) => `Canceled by ${by}.`,
   untouched: () => "No host was changed.",
   undone: (nodes: string[], version: string) => `${formatList(nodes)} went back to ${version}.`,

@@ -61,7 +61,7 @@ export function releaseSummary(outcome: ReleaseOutcome): Message {
   const oneWay = nodes(changed.filter(({ fallback }) => fallback === null));
   const untried = nodes(changed.filter(({ fallback, undo }) => fallback !== null && !undo?.message));
   return paragraph(
-    canceledBy !== null && sayRelease("canceled", canceledBy),
+    canceledBy === null ? sayRelease("failed") : sayRelease("canceled", canceledBy),
     verbatim((failed ?? (migration.state === "canceled" ? migration : null))?.message),
     hosts.every(({ isChanged }) => !isChanged) && sayRelease("untouched"),
     ...[...groupBy(back, ({ fallback }) => fallback ?? "")].map(([to, some]) =>
