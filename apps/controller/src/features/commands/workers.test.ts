@@ -134,7 +134,7 @@ it("names a host on which it is drained, and protects the last host", async () =
   );
   expect(await run(["maintain", "web-1", "--yes"])).toMatchObject({
     code: 1,
-    err: expect.stringContaining("last healthy host of web/jobs"),
+    out: expect.stringContaining("last healthy host of web/jobs"),
   });
   expect((await run(["wlbs", "enable", "web", "jobs"])).code).toBe(0);
 });
