@@ -38,7 +38,7 @@ async function release(args: string[], meanwhile?: () => Promise<void>): ReturnT
   const ended = bulkhead("release", "web", ...args, "--yes");
   const early = await Promise.race([
     ended,
-    eventually(async () => void expect(await fleet.jobs()).toHaveLength(1)),
+    eventually(async () => expect(await fleet.jobs()).toHaveLength(1)).then(() => null),
   ]);
   if (early) return early;
   await meanwhile?.();
