@@ -199,9 +199,10 @@ test("New service shows what each host answers for a URL, before the plan", asyn
   };
   await tryUrl("admin:secret@shop.example.org", "Remove the user name and password");
   await tryUrl("shop.example.org/stopped", "web-3: http://shop.example.org/stopped returns status 502");
-  await tryUrl("shop.example.org", "looks like a static or cached file");
+  // This cluster's rules serve an IPv4 and an IPv6 address.
+  await tryUrl("shop.example.org", "this URL gets no rule or probe of its own");
   await own.getByRole("button", { name: "Show the plan" }).click();
   await expect(own.locator("main")).toContainText("Ready to apply: ");
-  await expect(own.locator("main")).toContainText("shop.example.org");
+  await expect(own.getByRole("group", { name: "Cluster web" })).toContainText("10.77.0.101/24");
   await own.context().close();
 });

@@ -11,7 +11,7 @@ export function addInit(program: Command, session: Session): void {
     .option(
       "--site-url <url>",
       "the URL of a new website, which each host must serve; repeat it for several websites",
-      (url: string, earlier: string[] = []) => [...earlier, url],
+      (url: string, earlier: string[] | undefined) => [...(earlier ?? []), url],
     )
     .option("--shared-sessions", "the website's hosts share sessions, so a visitor need not stay on one host")
     .option("--database <name>", "create this user and database in a new PostgreSQL service, without asking")

@@ -48,11 +48,11 @@ const prediction: Prediction = {
   warnings: [],
 };
 
-/** Every page is a static file, except for `/stopped`. */
+/** Every page works, except for `/stopped`. */
 function visitOf(asked: string, address: string): Visit {
   const { href: url, pathname } = new URL(asked, "http://unused");
   const status = pathname === "/stopped" ? 502 : 200;
-  return { outcome: "response", address, url, ports: [80], status, ms: 12, redirects: 0, looksStatic: true };
+  return { outcome: "response", address, url, ports: [80], status, ms: 12, redirects: 0, looksStatic: false };
 }
 
 async function enroll(name: string): Promise<FakeAgent> {
