@@ -3,7 +3,7 @@
 import { type IncomingMessage, request } from "node:http";
 import { request as requestTls } from "node:https";
 import type { Socket } from "node:net";
-import { getCACertificates, TLSSocket } from "node:tls";
+import { createSecureContext, getCACertificates, type SecureContext, TLSSocket } from "node:tls";
 import { errorText, inSubnet, isIpv4, serverNameOf } from "@bulkhead/core/fleet";
 import type { Visit } from "@bulkhead/core/proposal";
 
@@ -70,6 +70,14 @@ export async function visitSite(address: string, first: URL, limitMs = 15_000): 
 
 const portOf = ({ port, protocol }: URL): number => Number(port) || (protocol === "https:" ? 443 : 80);
 
+let secureContext: SecureContext | undefined;
+
+/** Cached, because parsing the system's CAs blocks the agent. */
+function systemTrust(): { secureContext: SecureContext } {
+  secureContext ??= createSecureContext({ ca: getCACertificates("system") });
+  return { secureContext };
+}
+
 function get(address: string, url: URL, signal: AbortSignal): Promise<Answer> {
   const options = {
     host: address,
@@ -86,7 +94,7 @@ function get(address: string, url: URL, signal: AbortSignal): Promise<Answer> {
             ...options,
             servername: serverNameOf(null, url.host) ?? "",
             rejectUnauthorized: false,
-            ca: getCACertificates("system"),
+            ...systemTrust(),
           })
         : request(options);
     const startedAt = performance.now();
