@@ -30,16 +30,14 @@ const check: fc.Arbitrary<Probe["check"]> = fc.oneof(
   }),
 );
 
-const probe: fc.Arbitrary<Probe> = fc
-  .record({
-    check,
-    periodMs: fc.constantFrom(100, 500, 1000, 60_000),
-    timeoutMs: fc.constantFrom(50, 100, 500, 1000),
-    rise: fc.integer({ min: 1, max: 10 }),
-    fall: fc.integer({ min: 1, max: 10 }),
-    whenAllFail: fc.constantFrom("serve" as const, "stop" as const),
-  })
-  .map((value) => ({ ...value, timeoutMs: Math.min(value.timeoutMs, value.periodMs) }));
+const probe: fc.Arbitrary<Probe> = fc.record({
+  check,
+  periodMs: fc.constantFrom(100, 500, 1000, 60_000),
+  timeoutMs: fc.constantFrom(50, 100, 500, 1000),
+  rise: fc.integer({ min: 1, max: 10 }),
+  fall: fc.integer({ min: 1, max: 10 }),
+  whenAllFail: fc.constantFrom("serve" as const, "stop" as const),
+});
 
 const rule: fc.Arbitrary<RuleIntent> = fc
   .record({

@@ -210,7 +210,7 @@ const mistakes: [string, string, string, RegExp, RegExp][] = [
     /not an HTTP status code or range/,
     /200-399/,
   ],
-  ["timeoutMs: 50 ", "timeoutMs: 1001 ", "rules.app.probe.http.timeoutMs", /longer/, /periodMs or less/],
+  ["timeoutMs: 50 ", "timeoutMs: 60001 ", "rules.app.probe.http.timeoutMs", /60,?000/, /./],
   ["command: /bin/check", "command: check", "rules.admin.probe.script.command", /absolute path/, /./],
   ["tcp: { port: 53 }", "tcp: {}", "rules.dns.probe", /only UDP/, /TCP port/],
   ["{ tcp: { port: 53 } }", "{}", "rules.dns.probe", /exactly one kind/, /tcp: \{\}/],

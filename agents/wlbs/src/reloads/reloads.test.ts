@@ -45,6 +45,17 @@ test("a connection that no reload closes slows the reloads down", async () => {
   expect(host.reloads.units).toHaveLength(12);
 });
 
+test("a host that loses its clients to a failing probe closes their kept connections", async () => {
+  using cluster = new TestCluster();
+  const check = { kind: "tcp", port: 80 } as const;
+  const probe = { check, periodMs: 1000, timeoutMs: 500, rise: 1, fall: 1, whenAllFail: "serve" } as const;
+  const host = await busyHost(cluster, { reloadOnDrain: true, probe });
+  expect(host.reloads.units).toEqual([]);
+  host.service.outcome = { ok: false, text: "status 502", refused: false };
+  await cluster.pass(2_500);
+  expect(host.reloads.units).toEqual(["nginx.service"]);
+});
+
 test("nothing is reloaded without the setting", async () => {
   using cluster = new TestCluster();
   const host = await busyHost(cluster, {});

@@ -68,7 +68,7 @@ export function validateField(field: Field, text: string): ValidationResult {
   return value === "" ? `Enter the ${inSentence(field.title)}.` : validateValue(field, value);
 }
 
-/** Runs the schema's checks that involve several fields of an object, such as a probe's timeout and period. */
+/** Runs the schema's checks that involve several fields of an object, such as what a probe sends and expects. */
 export function validateObject(shape: Shape, written: Plain | undefined): ValidationResult {
   const { fields, item } = shape;
   if (item && Array.isArray(written))

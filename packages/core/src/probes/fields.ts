@@ -57,7 +57,7 @@ export const probeFields = [
   {
     name: "timeoutMs",
     title: "Timeout",
-    help: "The time limit for one attempt. It cannot exceed the period.",
+    help: "The time limit for one attempt. If an attempt outlasts the period, the next one begins when it ends.",
     kind: "number",
     range: [50, 60_000],
     unit: "ms",
@@ -196,10 +196,7 @@ function probeKind<const Fields extends readonly Field[], Written>(
   return {
     kind: "object",
     fields: [...fields, ...probeFields],
-    check: (written: Timing & Written): FieldError[] => [
-      ...checkTimeout(written),
-      ...(check?.(written) ?? []),
-    ],
+    check: (written: Written): FieldError[] => check?.(written) ?? [],
     ...optional,
   } as const;
 }
@@ -342,11 +339,6 @@ function writeProbe({ check, ...timing }: Probe, rule: Rule): Partial<Kinds> {
   };
 }
 
-interface Timing {
-  periodMs: number;
-  timeoutMs?: number;
-}
-
 /** The hosts tell each other only whether a rule is healthy, not which of its probes fails. */
 function checkWhenAllFail(probes: Record<string, { whenAllFail?: string } | undefined>[]): FieldError[] {
   const values = probes.flatMap((probe) => Object.values(probe)).map((kind) => kind?.whenAllFail ?? "serve");
@@ -366,11 +358,4 @@ function checkOneKind(kinds: object): FieldError[] {
   const cure =
     "Write one of tcp: {}, http: { path: /healthz }, https: { path: /healthz }, script: { command: /path }, unit: { name: nginx } or process: { name: nginx }. For several, list them under probes.";
   return [{ message: "a probe must have exactly one kind", cure }];
-}
-
-function checkTimeout({ periodMs, timeoutMs = periodMs }: Timing): FieldError[] {
-  if (timeoutMs <= periodMs) return [];
-  const cure = "Set timeoutMs to periodMs or less.";
-  const message = "the probe's timeout is longer than its period";
-  return [{ path: ["timeoutMs"], about: ["period"], message, cure }];
 }

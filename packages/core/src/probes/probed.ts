@@ -29,7 +29,12 @@ export function probeResult(output: ProgramOutput, rule: Probed | undefined): st
 
 /** The longest time from a fault until the probes report it. 0 without a probe. */
 export function detectionMs(rule: Probed): number {
-  return Math.max(0, ...probesOf(rule).map(({ fall, periodMs, timeoutMs }) => fall * periodMs + timeoutMs));
+  return Math.max(
+    0,
+    ...probesOf(rule).map(
+      ({ fall, periodMs, timeoutMs }) => fall * Math.max(periodMs, timeoutMs) + Math.min(periodMs, timeoutMs),
+    ),
+  );
 }
 
 export function slowestDetectionMs(rules: readonly Probed[]): number {

@@ -5,11 +5,8 @@ import { type Site, surveyOf } from "./answers.ts";
 import { readSiteUrl, type SiteUrl } from "./site-url.ts";
 import type { Visit } from "./survey.ts";
 
-/**
- * A probe's timeout cannot exceed its period. A page that takes 2 s under load must pass, and a host whose application has stopped
- * must lose its clients within 4 s. That leaves time for only one attempt.
- */
-export const probeTiming = { periodMs: 3000, timeoutMs: 3000, fall: 1 };
+/** A stopped application fails at once, and is found within 3 s. A single error or a slow page under load must not move visitors. */
+export const probeTiming = { periodMs: 1500, timeoutMs: 3000 };
 const slowMs = 1000;
 
 interface HostResult {
@@ -182,7 +179,7 @@ function pageWarnings({ path }: SiteUrl, pages: readonly HostPage[]): string[] {
     ...warn(
       pages.filter(({ ms }) => ms >= slowMs),
       (hosts) =>
-        `The page is slow on ${hosts}. A host loses its clients when one request takes ${probeTiming.timeoutMs} ms, so prefer a faster page.`,
+        `The page is slow on ${hosts}. A host loses its clients when two requests in a row take ${probeTiming.timeoutMs} ms, so prefer a faster page.`,
     ),
   ];
 }

@@ -9,7 +9,8 @@ export function unitsToReload(rules: readonly PortRule[], status: DrainStatus): 
   const units = rules.flatMap(({ name, unit, reloadOnDrain }) => {
     const view = reloadOnDrain && status.rules.find((one) => one.name === name);
     if (!view || !unit || view.ownedCount > 0) return [];
-    const isDraining = status.state === "draining" || view.state === "draining";
+    // After a failed probe, a kept connection would get errors for as long as it lasts.
+    const isDraining = status.state === "draining" || view.state === "draining" || view.health === "failing";
     return isDraining && (view.openConnections > 0 || status.isCountUnknown) ? [fullUnitName(unit)] : [];
   });
   return [...new Set(units)];

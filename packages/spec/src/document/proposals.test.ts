@@ -109,9 +109,8 @@ it("proposes one rule for a site with a URL", () => {
                 path: /home
                 host: shop.example.org
                 status: 200-299
-                periodMs: 3000
+                periodMs: 1500
                 timeoutMs: 3000
-                fall: 1
             outsideCheck:
               https:
                 path: /home

@@ -70,9 +70,7 @@ test("the schema's checks apply in the form", () => {
   expect(check("ports", "20,000")).toContain("thousands separators");
   expect(check("sources", "192.0.2.1/24")).toContain("not a network address");
   expect(() => checkRule({ ports: 53, protocol: "udp", probe: { tcp: {} } })).toThrow("covers only UDP");
-  expect(() => checkRule({ ports: 80, probe: { tcp: { timeoutMs: 2000 } } })).toThrow(
-    "longer than its period",
-  );
+  expect(() => checkRule({ ports: 80, probe: { tcp: { send: "PING" } } })).toThrow("expects none");
 });
 
 test("a rule cannot overlap another, including the default rule", () => {
