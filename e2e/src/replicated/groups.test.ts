@@ -93,8 +93,9 @@ it("fails the database over while another group waits for a fence device that do
 });
 
 it("warns before the pair loses its protection, and keeps the database protected", async () => {
-  expect(await warningsOf(withoutFencing)).toContain("B-unprotected");
-  await deploy(withoutFencing);
+  const edit = (yaml: string): string => withoutFencing(withoutFlag(yaml));
+  expect(await warningsOf(edit)).toContain("B-unprotected");
+  await deploy(edit);
   await expect.poll(protectedGroups, soon).toEqual(["reads", "sql"]);
   expect(await problems()).toContain("There is no fencing for cache");
   const pid = await sh("db-1", "cat /run/redis/redis-server.pid");
