@@ -2,7 +2,13 @@
 import { readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { compileCib, latestRevision, type MscsResource, resourceType } from "@bulkhead/core/mscs";
+import {
+  compileCib,
+  latestRevision,
+  type MscsGroup,
+  type MscsResource,
+  resourceType,
+} from "@bulkhead/core/mscs";
 import { sampleCommon, sampleGroup, samplePair } from "@bulkhead/core/mscs/testing/sample";
 import { describe, expect, it } from "vitest";
 import { missingPrograms } from "../live/daemons.ts";
@@ -11,7 +17,7 @@ import { mergeCib } from "./merge.ts";
 
 const hasScheduler = (await missingPrograms(["crm_simulate"])).length === 0;
 
-function modelOf(waitForFencing: boolean) {
+function modelOf(waitForFencing: boolean, links: Partial<MscsGroup> = {}, others: MscsGroup[] = []) {
   const resources = [
     { ...sampleCommon("ip"), type: "ipAddress", address: "10.77.0.50", prefixLength: 24, interface: null },
     {
@@ -21,7 +27,7 @@ function modelOf(waitForFencing: boolean) {
       waitForFencing,
     },
   ] as MscsResource[];
-  const groups = [sampleGroup({ name: "sql", preferredOwners: ["db-1"], resources })];
+  const groups = [sampleGroup({ name: "sql", preferredOwners: ["db-1"], resources, ...links }), ...others];
   return compileCib(samplePair({ groups }), latestRevision);
 }
 
@@ -55,6 +61,29 @@ describe.skipIf(!hasScheduler)("a replicated database", () => {
       expect(afterFencing(graph)).toHaveLength(count);
     });
   });
+
+  it.for([
+    ["waits", {}, {}, false],
+    ["waits, and starts first", {}, { startsAfter: ["cache"] }, true],
+    ["does not wait, and starts first", { waitForFencing: false }, { startsAfter: ["cache"] }, false],
+  ] as [string, Partial<MscsGroup>, Partial<MscsGroup>, boolean][])(
+    "beside a group that %s",
+    async ([, own, links, isDelayed]) => {
+      const resources = [{ ...sampleCommon("app"), type: "genericService", unit: "app" }] as MscsResource[];
+      const cache = sampleGroup({ name: "cache", preferredOwners: ["db-1"], resources, ...own });
+      await simulate(modelOf(false, links, [cache]), async ({ step, setAttribute, primaryOf, ownerOf }) => {
+        await setAttribute("master-sql.db", [1000, 1000]);
+        await step();
+        expect([primaryOf("sql.db"), ownerOf("cache.app")]).toEqual(["db-1", "db-1"]);
+        const file = join(tmpdir(), `bulkhead-graph-${process.pid}.dot`);
+        await step("--node-fail", "db-1", "--save-dotfile", file);
+        const graph = readFileSync(file, "utf8");
+        rmSync(file);
+        expect(primaryOf("sql.db")).toBe("db-2");
+        expect(afterFencing(graph).length > 0).toBe(isDelayed);
+      });
+    },
+  );
 
   it("learns from Pacemaker that the witness decides, and which addresses to lease", async () => {
     await started(false, async ({ step }) => {

@@ -99,7 +99,7 @@ it.each([
     ),
     "data/sql",
   ],
-])("warns about %s", (_, before, after, subject) => {
+])("warns about %s", (...[, before, after, subject]) => {
   expect(warnings(before, after)).toEqual([`This plan ends the protection of ${subject}`]);
   expect(warnings(after, after)).toEqual([]);
   expect(warnings(after, before)).toEqual([]);
