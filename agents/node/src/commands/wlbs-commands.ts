@@ -25,7 +25,7 @@ export function addWlbsCommands(program: Command, socket: string): void {
     .description("query, start, stop or drain this WLBS host and its port rules")
     .addHelpText(
       "after",
-      "\nA target is a port rule's name, all, all:PORT, VIP:PORT or [IPV6-VIP]:PORT. It selects the entire rule that contains the port.",
+      "\nA target is the name of a port rule or worker, all, all:PORT, VIP:PORT or [IPV6-VIP]:PORT. It selects the entire rule that contains the port.",
     );
   for (const verb of wlbsVerbs) {
     const added = wlbs
@@ -56,7 +56,7 @@ function addPlain(added: Command, verb: WlbsVerb, socket: string): void {
 /** `all` and ports keep their meaning, even if several rules match. */
 async function targetOf(socket: string, text: string): Promise<string> {
   if (/^all(:\d+)?$/i.test(text) || parseEndpoint(text) !== null) return text;
-  return (await resolveLocal(socket, text, ["rule"]))?.target ?? text;
+  return (await resolveLocal(socket, text, ["rule", "worker"]))?.target ?? text;
 }
 
 function addDrain(added: Command, socket: string): void {
