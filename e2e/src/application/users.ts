@@ -3,12 +3,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
 import { sharedFile } from "../machines/installed.ts";
-import { patience } from "../replicated/pair.ts";
 import { asRoot, password, rowsOf, siteName, write } from "./machines.ts";
 
 export interface Request {
   id: string;
-  operation: "login" | "read" | "edit" | "upload" | "fetch";
+  operation: "logIn" | "read" | "edit" | "upload" | "fetch";
   at: number;
   doneAt: number;
   host?: string;
@@ -33,7 +32,7 @@ export async function everyUserDoes(operation: Request["operation"]): Promise<Re
   const done = () =>
     requestsSince(since).filter((each) => each.operation === operation && each.at >= since && !each.error);
   const state = () => ({ users: new Set(done().map(userOf)).size, failed: failedSince(since).slice(-3) });
-  await expect.poll(state, { ...patience, interval: 500 }).toMatchObject({ users: 10 });
+  await expect.poll(state, { timeout: 120_000, interval: 500 }).toMatchObject({ users: 10 });
   return done();
 }
 

@@ -25,6 +25,7 @@ import {
   everyUserDoes,
   expectNothingLost,
   failedSince,
+  type Request,
   requestsSince,
   startUsers,
   stopUsers,
@@ -53,7 +54,7 @@ async function withoutErrors(work: () => Promise<unknown>): Promise<void> {
 
 it("moves the database, the sessions and the uploads off the old server", async () => {
   await startUsers();
-  await everyUserDoes("upload");
+  await everyUserDoes("fetch");
   await stopUsers();
   await moveDatabase();
   await shareState();
@@ -120,7 +121,7 @@ it("keeps its users and its job runner when a web host loses power", async () =>
   const lostAt = Date.now();
   appendFileSync(sharedFile(host, "runs"), `stop ${lostAt}\n`);
   await everyUserDoes("edit");
-  const hadArrived = (request) => request.at < lostAt && users.has(userOf(request));
+  const hadArrived = (request: Request) => request.at < lostAt && users.has(userOf(request));
   const others = requestsSince(since).filter((request) => !hadArrived(request));
   const longestMs = Math.max(...others.map(({ at, doneAt }) => doneAt - at));
   await expect.poll(runningOn, slowly).toBeDefined();

@@ -66,6 +66,7 @@ class User {
       type: encoded.headers.get("content-type"),
     };
     const answer = JSON.parse(await this.send("/api.php", request, entry));
+    if (["assertuserfailed", "badtoken"].includes(answer.error?.code)) this.token = null;
     if (answer.error) throw new Error(answer.error.code);
     return answer;
   }
@@ -83,6 +84,7 @@ class User {
   }
 
   async logIn(entry) {
+    this.cookies.clear();
     const tokens = async (type) =>
       (await this.api({ action: "query", meta: "tokens", type }, entry)).query.tokens;
     const { logintoken } = await tokens("login");
@@ -123,15 +125,15 @@ class User {
       throw new Error("wrong file");
   }
 
-  /** A user repeats a failed operation, but never logs in again, so a lost session keeps failing. */
+  /** A user repeats a failed operation, and logs in again if that was the cause. Each user begins at another step of the round. */
   async run() {
-    const reads = Array(6).fill("read");
-    const round = ["edit", ...reads, "edit", ...reads, "upload", "fetch"];
-    await sleep(this.number * pauseMs * 0.9);
-    if (!(await this.attempt("login", (entry) => this.logIn(entry)))) return;
-    for (let step = 0; ; await sleep(pauseMs)) {
-      const operation = round[step % round.length];
-      if (await this.attempt(operation, (entry) => this[operation](entry))) step += 1;
+    const reads = Array(9).fill("read");
+    const round = ["edit", ...reads, "upload", "fetch", ...reads.slice(1)];
+    await sleep(this.number * pauseMs);
+    for (let step = this.number * 2; ; await sleep(pauseMs)) {
+      const operation = this.token ? round[step % round.length] : "logIn";
+      const isDone = await this.attempt(operation, (entry) => this[operation](entry));
+      if (isDone && operation !== "logIn") step += 1;
     }
   }
 }

@@ -132,8 +132,10 @@ export function hostState(
     if (view && isUnfit(view) && health === "fails")
       defects.push([id, defect("rule-fails", host.node, id, detail)]);
   }
+  // A drain that reaches its deadline stops the host before its workers have exited.
+  const isStopping = status.state === "stopped" && status.workers?.some(({ phase }) => phase === "stopping");
   return {
-    standing: hostStandings[status.state],
+    standing: isStopping ? "draining" : hostStandings[status.state],
     openConnections: status.drain?.openConnections ?? 0,
     defects: Object.fromEntries(defects),
   };
