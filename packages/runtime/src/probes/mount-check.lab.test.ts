@@ -74,6 +74,7 @@ describe.skipIf(!canMount)("a mount probe", () => {
       paths.map((each) => ({ ok: true, text: `mount ${each} is writable` })),
     );
     expect(readdirSync(store)).toEqual([]);
+    expect(readdirSync(join(root, "locks")).filter((name) => name.startsWith("output"))).toEqual([]);
   });
 
   it("fails on a plain directory and on a missing one", async () => {

@@ -11,8 +11,8 @@ import { findAccount } from "../accounts.ts";
 import type { HookLauncher } from "../hook-launcher.ts";
 
 const codes = { passed: 0, unreadable: 10, missing: 11, unwritable: 12, killed: 137 };
-/** For systemd to start the unit, which says nothing about the mount. */
-const launchMs = 5_000;
+/** For a busy machine to start the unit and report its result. A delay there says nothing about the mount. */
+const launchMs = 30_000;
 
 /**
  * A process that waits for a FUSE server can survive SIGKILL. It then keeps the lock, so later attempts never reach the mount, even
@@ -39,7 +39,7 @@ account=\${account:-$owner}
 as_account sh -c 'rm -f "$0" && dd if=/dev/null of="$0" conv=excl,fsync status=none && rm "$0"' "$path/.$name" || exit ${codes.unwritable}
 `;
 
-/** The attempt writes to a file, because a stuck process would keep a pipe open. Exit code 0 keeps failures out of the journal. */
+/** The attempt writes to an unlinked file, because a stuck process would keep a pipe open. Exit code 0 keeps failures out of the journal. */
 const supervisor = `
 seconds=$1 locks=$2 attempt=$3
 shift 3
@@ -47,9 +47,11 @@ for program in timeout findmnt flock setpriv; do
   command -v $program >/dev/null || { echo "$program is not installed"; exit 1; }
 done
 [ -d "$locks" ] || mkdir -p -m 700 "$locks" || exit
-{ timeout --signal KILL "$seconds" sh -c "$attempt" sh "$@" "$locks" >"$locks/output-$$" 2>&1; } 2>/dev/null
+exec 3>"$locks/output-$$" 4<"$locks/output-$$"
+rm "$locks/output-$$"
+{ timeout --signal KILL "$seconds" sh -c "$attempt" sh "$@" "$locks" >&3 2>&3; } 2>/dev/null
 code=$?
-cat "$locks/output-$$" && rm "$locks/output-$$" && echo "result $code"
+cat <&4 && echo "result $code"
 `;
 
 interface MountContext {
