@@ -12,7 +12,8 @@ import { copyDirectory, Guide } from "../postgresql/guides.ts";
 import { installed, outputOf, until } from "../system.ts";
 
 export const controller = witness;
-export const [oldServer, oldAddress] = ["db-3", "10.77.0.13"];
+export const oldServer = "db-3";
+const oldAddress = "10.77.0.13";
 const [storage, storageAddress] = ["db-4", "10.77.0.14"];
 export const siteName = "wiki.example.org";
 export const password = "correct-horse-battery";

@@ -70,7 +70,10 @@ export async function deploySite(): Promise<void> {
   await type("init --site-url", "1", webHosts.join(" "), vip, "n", "yes");
   await editFleet((file) => {
     const rule = ["wlbs", "web", "rules", "site"];
-    const { probes, uses } = parse(guide.block("mount: {").replace("...", ""));
+    const { probes, uses } = parse(guide.block("mount: {").replace("...", "")) as {
+      probes: object[];
+      uses: string[];
+    };
     file.setIn([...rule, "probes"], [file.getIn([...rule, "probe"]), ...probes.slice(1)]);
     file.deleteIn([...rule, "probe"]);
     file.setIn([...rule, "uses"], uses);
@@ -93,7 +96,8 @@ export async function issueCertificates(): Promise<void> {
 
 export async function addWorker(): Promise<void> {
   await asRoot(oldServer, guide.block(/^systemctl disable --now mediawiki-jobrunner/));
-  await editFleet((file) => file.setIn(["wlbs", "web", "workers"], parse(guide.block("workers:")).workers));
+  const { workers } = parse(guide.block("workers:")) as { workers: object };
+  await editFleet((file) => file.setIn(["wlbs", "web", "workers"], workers));
 }
 
 export async function prepareReleases(): Promise<void> {

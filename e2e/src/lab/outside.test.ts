@@ -95,7 +95,7 @@ describe.skipIf(!tiers.includes("back"))("outside checks", () => {
     const authority = await outputOf("web-1", ["sh", "-c", `${request} -subj /CN=Lab -keyout - 2>/dev/null`]);
     for (const node of webHosts) await outputOf(node, ["sh", "-c", "cat > /run/lab-ca.pem"], authority);
     const issue = (nodes: readonly string[], signer: string) =>
-      shell(nodes, `${request} ${signer} -subj /CN=shop -keyout /run/shop.key -out /run/shop.pem`);
+      shell([...nodes], `${request} ${signer} -subj /CN=shop -keyout /run/shop.key -out /run/shop.pem`);
     await issue(["web-1", "web-3"], "-CA /run/lab-ca.pem");
     await issue(["web-2"], "");
     await runOnHosts(

@@ -21,7 +21,7 @@ async function busyHost(
 
 test.each([
   ["wlbs.drainstop", {}],
-  ["wlbs.shutdown", {}],
+  ["wlbs.shutdown" as Parameters<TestHost["module"]["command"]>[0], {}],
   ["wlbs.drain", { target: "all:80" }],
 ] as const)("%s reloads the unit until its connections have closed", async (verb, args) => {
   using cluster = new TestCluster();

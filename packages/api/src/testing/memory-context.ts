@@ -123,6 +123,7 @@ function fleetParts(
         return [{ node: "web-1", code: "ok", status: 1000, message: "started" }];
       },
       warnings: () => [],
+      moveWorker: async (_by, { cluster }) => noCluster(cluster),
       async ask(input) {
         note("wlbs.ask", input);
         return [{ node: "web-1", code: "ok", status: 1000, message: "WLBS cluster web, host 1" }];

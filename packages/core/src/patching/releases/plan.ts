@@ -22,7 +22,7 @@ export interface ReleaseTarget {
   from: string | null;
 }
 
-export interface PlannedHost {
+interface PlannedHost {
   name: string;
   /** The version that it has recorded. */
   version: string | null;

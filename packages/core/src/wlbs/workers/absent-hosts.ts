@@ -8,7 +8,7 @@ const memberIds = ({ standing }: WlbsState): number[] =>
   standing.view?.members.map(({ hostId }) => hostId) ?? [];
 
 /** Outside an epoch, the sender cannot start a worker either. */
-export const runsNoWorker = (beat: Heartbeat): boolean => beat.view === null && beat.workers === undefined;
+const runsNoWorker = (beat: Heartbeat): boolean => beat.view === null && beat.workers === undefined;
 
 /** Under the partition policy `serve`, a cut-off host keeps its clients, but must not keep a worker that the others will start. */
 export function isMinority(s: WlbsState): boolean {
