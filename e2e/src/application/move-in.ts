@@ -20,22 +20,13 @@ import {
   siteName,
   write,
 } from "./machines.ts";
+import { allIsUp } from "./shown.ts";
 
 export const onHosts = (script: string): Promise<string[]> =>
   Promise.all(webHosts.map((host) => asRoot(host, script)));
 
 const type = (text: string, ...answers: string[]): Promise<string> =>
   typed(guide.block(text).trim(), { answers });
-
-export async function stateOf(id: string): Promise<string | undefined> {
-  return (await snapshot()).services.find((service) => service.id === id)?.state;
-}
-
-export async function allIsUp(): Promise<void> {
-  const notUp = async () => (await snapshot()).services.filter(({ state }) => state !== "up");
-  await expect.poll(notUp, { ...patience, interval: 1000 }).toEqual([]);
-  await until("all hosts to serve", () => servedBy(webHosts));
-}
 
 async function editFleet(edit: (file: Document) => void): Promise<void> {
   const file = parseDocument(await sh(controller, "bulkhead export"));
@@ -102,6 +93,8 @@ export async function addWorker(): Promise<void> {
 
 export async function prepareReleases(): Promise<void> {
   await publish("1.0");
-  for (const host of webHosts) await write(host, "/etc/bulkhead/release", guide.block("pipefail"));
+  const timer = `began=$(date +%s%3N); trap 'echo $(($(date +%s%3N) - began)) >>/run/lab/script-ms' EXIT`;
+  const script = guide.block("pipefail").replace("pipefail", () => `pipefail\n${timer}`);
+  for (const host of webHosts) await write(host, "/etc/bulkhead/release", script);
   await onHosts(guide.block("chmod 755"));
 }

@@ -36,6 +36,14 @@ export async function everyUserDoes(operation: Request["operation"]): Promise<Re
   return done();
 }
 
+export async function withoutErrors(work: () => Promise<unknown>): Promise<void> {
+  const since = Date.now();
+  await work();
+  await everyUserDoes("read");
+  expect(failedSince(since)).toEqual([]);
+  console.log(`0 of ${requestsSince(since).length} requests failed.`);
+}
+
 export async function startUsers(): Promise<void> {
   const program = readFileSync(join(import.meta.dirname, "../client/wiki-users.mjs"), "utf8");
   await write("client", "/root/users.mjs", program);

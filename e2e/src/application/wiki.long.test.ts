@@ -1,5 +1,5 @@
-/** Debian's MediaWiki moves in by the guide, and ten users work in it through faults, releases and handovers. */
-import { appendFileSync } from "node:fs";
+/** Debian's MediaWiki moves in by the guide, and ten users work in it through faults and handovers. */
+import { appendFileSync, rmSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, it } from "vitest";
 import { typed } from "../databases/site.ts";
@@ -10,7 +10,6 @@ import { lab, until } from "../system.ts";
 import { asRoot, controller, guide, oldServer, publish, rowsOf, siteName, useOldSite } from "./machines.ts";
 import {
   addWorker,
-  allIsUp,
   deploySite,
   issueCertificates,
   moveDatabase,
@@ -19,8 +18,8 @@ import {
   serials,
   setUpHosts,
   shareState,
-  stateOf,
 } from "./move-in.ts";
+import { allIsUp, problems, seconds, slowly, stateOf } from "./shown.ts";
 import {
   everyUserDoes,
   expectNothingLost,
@@ -30,27 +29,16 @@ import {
   startUsers,
   stopUsers,
   userOf,
+  withoutErrors,
 } from "./users.ts";
 import { noteRuns, overlaps, runningOn, runs } from "./worker.ts";
 
 useOldSite();
 
-const slowly = { ...patience, interval: 500 };
-const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
-const versions = () => onHosts("basename $(readlink /opt/wiki/current) | tr -d '\\n'");
-const problems = async (code: string) => (await snapshot()).problems.filter((each) => each.code === code);
 const hostsInUse = async () => new Set((await everyUserDoes("read")).map(({ host }) => host));
 
 /** A host that some user is connected to. */
 const busyHost = async () => [...(await hostsInUse())][0] ?? "";
-
-async function withoutErrors(work: () => Promise<unknown>): Promise<void> {
-  const since = Date.now();
-  await work();
-  await everyUserDoes("read");
-  expect(failedSince(since)).toEqual([]);
-  console.log(`0 of ${requestsSince(since).length} requests failed.`);
-}
 
 it("moves the database, the sessions and the uploads off the old server", async () => {
   await startUsers();
@@ -145,7 +133,10 @@ it("takes edits again within 12 s after the primary loses power", async () => {
   const since = Date.now();
   await lose(primary);
   const lostAt = Date.now();
+  // Otherwise the result would depend on when the next edit is due.
+  writeFileSync(sharedFile("client", "users.log.only-edits"), "");
   await everyUserDoes("edit");
+  rmSync(sharedFile("client", "users.log.only-edits"));
   const edits = requestsSince(lostAt + 1000).filter(({ operation, error }) => operation === "edit" && !error);
   const resumedMs = Math.min(...edits.map(({ doneAt }) => doneAt)) - since;
   console.log(`Edits resumed after ${seconds(resumedMs)}.`);
@@ -154,66 +145,6 @@ it("takes edits again within 12 s after the primary loses power", async () => {
   await waitForHealthyPair();
   await allIsUp();
   expect(resumedMs).toBeLessThan(12_000);
-});
-
-it("releases ten versions without a failed request", async () => {
-  await prepareReleases();
-  const durations: number[] = [];
-  await withoutErrors(async () => {
-    for (let minor = 1; minor <= 10; minor += 1) {
-      const version = `1.${minor}`;
-      await publish(version);
-      const since = Date.now();
-      await typed(minor === 1 ? guide.block("--from").trim() : `bulkhead release web ${version} --yes`);
-      durations.push(Date.now() - since);
-      expect(await versions()).toEqual([version, version, version]);
-    }
-  });
-  expect(new Set((await everyUserDoes("read")).map(({ version }) => version))).toEqual(new Set(["1.10"]));
-  console.log(`With the script's own time, the releases took ${durations.map(seconds).join(", ")}.`);
-  expect(Math.max(...durations)).toBeLessThan(60_000);
-  expect(overlaps()).toEqual([]);
-}, 900_000);
-
-it("takes back a release that breaks on the last host", async () => {
-  await publish("2.0", 'if (PHP_SAPI !== "cli" && gethostname() === "web-3") no_such_function();');
-  const since = Date.now();
-  await withoutErrors(() => typed("bulkhead release web 2.0 --yes", { exitCode: 1 }));
-  expect(requestsSince(since).map(({ version }) => version)).toContain("2.0");
-  expect(await versions()).toEqual(["1.10", "1.10", "1.10"]);
-  await allIsUp();
-});
-
-it("finishes a release whose controller is killed", async () => {
-  await publish("2.1");
-  await withoutErrors(async () => {
-    const release = typed("bulkhead release web 2.1 --yes");
-    await expect.poll(versions, slowly).toContain("2.1");
-    await asRoot(controller, "systemctl kill --signal KILL --kill-whom main bulkhead");
-    expect(await versions()).toContain("1.10");
-    await release;
-  });
-  expect(await versions()).toEqual(["2.1", "2.1", "2.1"]);
-  await allIsUp();
-});
-
-it("names a host that missed a release, and lets it catch up", async () => {
-  await publish("2.2");
-  await typed("bulkhead wlbs drainstop web:web-2");
-  await lab({ verb: "kill", node: "web-2" });
-  await expect
-    .poll(async () => (await snapshot()).nodes.find(({ name }) => name === "web-2")?.online)
-    .toBe(false);
-  expect(await typed("bulkhead release web 2.2 --yes")).toContain("web-2");
-  await lab({ verb: "heal", node: "web-2" });
-  await expect.poll(() => problems("version-differs"), slowly).toMatchObject([{ nodes: ["web-2"] }]);
-  await until("web-2 to start", () => typed("bulkhead wlbs start web:web-2"));
-  await withoutErrors(() => typed("bulkhead release web --yes"));
-  expect(await versions()).toEqual(["2.2", "2.2", "2.2"]);
-  await expect.poll(() => problems("version-differs"), slowly).toEqual([]);
-  const migrations = await rowsOf("SELECT count(*) FROM mediawiki.migrations GROUP BY version");
-  expect(migrations).toEqual(Array(13).fill("1"));
-  await allIsUp();
 });
 
 it.each([
@@ -257,5 +188,4 @@ it("shows the site as down within 15 s when PHP has stopped everywhere", async (
   await everyUserDoes("edit");
   await expectNothingLost();
   expect(overlaps()).toEqual([]);
-  expect([...guide.unused]).toEqual([]);
 });

@@ -1,9 +1,10 @@
 /**
  * Usage: URL PASSWORD LOG. Ten logged-in users read, edit and upload until the process is stopped, each from its own address and over one
  * kept HTTPS connection. Each request adds a line of JSON to LOG. Like a browser, a user retries once if a kept connection was closed.
+ * While the file LOG.only-edits exists, they only edit.
  */
 import { randomBytes } from "node:crypto";
-import { appendFileSync } from "node:fs";
+import { appendFileSync, existsSync } from "node:fs";
 import https from "node:https";
 import { setTimeout as sleep } from "node:timers/promises";
 import { crc32, deflateSync } from "node:zlib";
@@ -131,7 +132,8 @@ class User {
     const round = ["edit", ...reads, "upload", "fetch", ...reads.slice(1)];
     await sleep(this.number * pauseMs);
     for (let step = this.number * 2; ; await sleep(pauseMs)) {
-      const operation = this.token ? round[step % round.length] : "logIn";
+      const next = existsSync(`${log}.only-edits`) ? "edit" : round[step % round.length];
+      const operation = this.token ? next : "logIn";
       const isDone = await this.attempt(operation, (entry) => this[operation](entry));
       if (isDone && operation !== "logIn") step += 1;
     }

@@ -21,9 +21,11 @@ export const programEnvironment = (): NodeJS.ProcessEnv => ({ ...process.env, ..
 function commandRunner(limits: { timeout: number; maxBuffer: number }): RunCommand {
   return (file, args) =>
     new Promise((resolve) => {
-      execFile(file, [...args], { ...limits, env: programEnvironment() }, (error, stdout, stderr) => {
+      const options = { ...limits, env: programEnvironment() };
+      const child = execFile(file, [...args], options, (error, stdout, stderr) => {
         const exitCode = error === null ? 0 : typeof error.code === "number" ? error.code : null;
-        resolve({ exitCode, stdout, stderr });
+        // If this process was stalled, the timeout can discard the output of a program that has succeeded.
+        resolve({ exitCode: child.stdout?.readableEnded ? exitCode : null, stdout, stderr });
       });
     });
 }

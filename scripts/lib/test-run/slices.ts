@@ -358,8 +358,14 @@ export const slices: readonly Slice[] = [
       programs: systemBuilder,
     }),
   ),
-  slice("application", "MediaWiki moves in by the guide, and is used through faults and releases", {
+  slice("application", "MediaWiki moves in by the guide, and is used through faults", {
     folder: "application",
+    files: ["wiki.long"],
+    programs: systemBuilder,
+  }),
+  slice("application-releases", "Good, broken and interrupted releases of MediaWiki, while it is used", {
+    folder: "application",
+    files: ["releases.long"],
     programs: systemBuilder,
   }),
   slice("database-page", "A database's page in the console", {
