@@ -1,13 +1,11 @@
 /** The steps of docs/guides/move-an-application-in.md, with the guide's own commands. */
-import { expect } from "vitest";
 import { type Document, parse, parseDocument } from "yaml";
 import { awaitFollowers } from "../databases/following.ts";
 import { typed } from "../databases/site.ts";
-import { servedBy, snapshot, waitForHealthyPair, webHosts } from "../fleet.ts";
+import { waitForHealthyPair, webHosts } from "../fleet.ts";
 import { pair, sh, witness } from "../machines/first-site.ts";
 import { copyDirectory } from "../postgresql/guides.ts";
-import { patience } from "../replicated/pair.ts";
-import { until, vip } from "../system.ts";
+import { vip } from "../system.ts";
 import {
   asRoot,
   controller,

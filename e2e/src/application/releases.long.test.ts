@@ -1,13 +1,11 @@
 /** New versions of the wiki are released as the guide says, while ten users work in it. */
-import { appendFileSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { setTimeout as sleep } from "node:timers/promises";
+import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { typed } from "../databases/site.ts";
-import { owner, snapshot, waitForHealthyPair, webHosts } from "../fleet.ts";
+import { snapshot, webHosts } from "../fleet.ts";
 import { sharedFile } from "../machines/installed.ts";
-import { lose, patience } from "../replicated/pair.ts";
 import { lab, until } from "../system.ts";
-import { asRoot, controller, guide, oldServer, publish, rowsOf, siteName, useOldSite } from "./machines.ts";
+import { asRoot, controller, guide, oldServer, publish, rowsOf, useOldSite } from "./machines.ts";
 import {
   addWorker,
   deploySite,
@@ -15,23 +13,12 @@ import {
   moveDatabase,
   onHosts,
   prepareReleases,
-  serials,
   setUpHosts,
   shareState,
 } from "./move-in.ts";
-import { allIsUp, problems, seconds, slowly, stateOf } from "./shown.ts";
-import {
-  everyUserDoes,
-  expectNothingLost,
-  failedSince,
-  type Request,
-  requestsSince,
-  startUsers,
-  stopUsers,
-  userOf,
-  withoutErrors,
-} from "./users.ts";
-import { noteRuns, overlaps, runningOn, runs } from "./worker.ts";
+import { allIsUp, problems, seconds, slowly } from "./shown.ts";
+import { everyUserDoes, expectNothingLost, requestsSince, startUsers, withoutErrors } from "./users.ts";
+import { noteRuns, overlaps, runs } from "./worker.ts";
 
 useOldSite();
 

@@ -5,16 +5,15 @@ import { expect, it } from "vitest";
 import { typed } from "../databases/site.ts";
 import { owner, snapshot, waitForHealthyPair, webHosts } from "../fleet.ts";
 import { sharedFile } from "../machines/installed.ts";
-import { lose, patience } from "../replicated/pair.ts";
+import { lose } from "../replicated/pair.ts";
 import { lab, until } from "../system.ts";
-import { asRoot, controller, guide, oldServer, publish, rowsOf, siteName, useOldSite } from "./machines.ts";
+import { asRoot, guide, oldServer, siteName, useOldSite } from "./machines.ts";
 import {
   addWorker,
   deploySite,
   issueCertificates,
   moveDatabase,
   onHosts,
-  prepareReleases,
   serials,
   setUpHosts,
   shareState,
