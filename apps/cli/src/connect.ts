@@ -35,6 +35,8 @@ export interface Connection {
   url: string;
   /** Authentication headers. */
   headers: Record<string, string>;
+  /** Set if the URL comes from this data directory. */
+  dataDir?: string;
 }
 
 export function connect(options: GlobalOptions): Connection {
@@ -42,7 +44,14 @@ export function connect(options: GlobalOptions): Connection {
   const url = login?.url ?? (options.url === undefined ? localUrl(options.data) : remoteUrl(options.url));
   if (url.startsWith("https:")) trust(login?.authority ?? null);
   if (login !== null) return { url, headers: { cookie: login.cookie } };
-  return { url, headers: { authorization: `Bearer ${readToken(options)}` } };
+  const headers = { authorization: `Bearer ${readToken(options)}` };
+  return { url, headers, ...(options.url === undefined && { dataDir: options.data }) };
+}
+
+/** A controller with TLS takes another local port at each start, and a command that follows a job must find it again. */
+export function renewed(connection: Connection): Connection {
+  const url = connection.dataDir === undefined ? null : recordedUrl(connection.dataDir);
+  return url === null ? connection : { ...connection, url };
 }
 
 /** An explicit token takes precedence over a stored session. */
@@ -117,7 +126,7 @@ export type Api = ReturnType<typeof createClient>;
 const startCommand =
   installedVersion === null ? "npm start" : "systemctl start bulkhead, or with bulkhead server";
 
-function localUrl(dataDir: string): string {
+function recordedUrl(dataDir: string): string | null {
   const info = readControllerInfo(path.join(dataDir, "controller.json"));
   if (typeof info === "object" && info !== null) {
     // Avoid the public URL: this machine may not be able to resolve it or trust the proxy's certificate.
@@ -125,6 +134,12 @@ function localUrl(dataDir: string): string {
     // An older controller that is still running records only its port.
     if ("port" in info && typeof info.port === "number") return `http://127.0.0.1:${info.port}`;
   }
+  return null;
+}
+
+function localUrl(dataDir: string): string {
+  const url = recordedUrl(dataDir);
+  if (url !== null) return url;
   const runningDirs = runningDataDirs();
   if (runningDirs.includes(dataDir))
     throw new Failure(

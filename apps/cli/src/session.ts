@@ -1,6 +1,6 @@
 /** Holds the global options and connects to the controller on first use. */
 import path from "node:path";
-import { type Api, type Connection, connect, createClient, type GlobalOptions } from "./connect.ts";
+import { type Api, type Connection, connect, createClient, type GlobalOptions, renewed } from "./connect.ts";
 
 export class Session {
   #options: GlobalOptions = { data: "", json: false };
@@ -19,7 +19,7 @@ export class Session {
   }
 
   connection(): Connection {
-    this.#connection ??= connect(this.#options);
+    this.#connection = this.#connection ? renewed(this.#connection) : connect(this.#options);
     return this.#connection;
   }
 
