@@ -2,9 +2,10 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { typed } from "../databases/site.ts";
-import { snapshot, webHosts } from "../fleet.ts";
+import { waitUntilOffline, webHosts } from "../fleet.ts";
 import { sharedFile } from "../machines/installed.ts";
-import { lab, until } from "../system.ts";
+import { waitUntilOnline } from "../machines/steps.ts";
+import { lab } from "../system.ts";
 import { asRoot, controller, guide, oldServer, publish, rowsOf, useOldSite } from "./machines.ts";
 import {
   addWorker,
@@ -87,15 +88,14 @@ it("finishes a release whose controller is killed", async () => {
 
 it("names a host that missed a release, and lets it catch up", async () => {
   await publish("2.2");
-  await typed("bulkhead wlbs drainstop web:web-2");
+  await typed("bulkhead wlbs drainstop web:web-2 --wait");
   await lab({ verb: "kill", node: "web-2" });
-  await expect
-    .poll(async () => (await snapshot()).nodes.find(({ name }) => name === "web-2")?.online)
-    .toBe(false);
+  await waitUntilOffline("web-2");
   expect(await typed("bulkhead release web 2.2 --yes")).toContain("web-2");
   await lab({ verb: "heal", node: "web-2" });
   await expect.poll(() => problems("version-differs"), slowly).toMatchObject([{ nodes: ["web-2"] }]);
-  await until("web-2 to start", () => typed("bulkhead wlbs start web:web-2"));
+  await waitUntilOnline(["web-2"]);
+  await typed("bulkhead wlbs start web:web-2");
   await withoutErrors(() => typed("bulkhead release web --yes"));
   expect(await versions()).toEqual(["2.2", "2.2", "2.2"]);
   await expect.poll(() => problems("version-differs"), slowly).toEqual([]);
