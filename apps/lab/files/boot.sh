@@ -60,6 +60,7 @@ for device in null zero full random urandom tty; do
   mount --bind "/dev/$device" "dev/$device" || fail "cannot mount /dev/$device"
 done
 [ -z "$CONTROL_GROUP" ] || (cd /dev && cp -a null zero full random urandom tty "$DISK/root/dev") || fail "cannot create the device files"
+[ -z "$CONTROL_GROUP" ] || [ ! -c /dev/fuse ] || cp -a /dev/fuse dev || fail "cannot create /dev/fuse"
 mkdir -p dev/shm dev/pts dev/disk/by-id
 mount -t tmpfs -o mode=1777 shm dev/shm
 quiet mount -t devpts -o newinstance,ptmxmode=0666,mode=620 devpts dev/pts

@@ -79,14 +79,10 @@ async function startAuthority(): Promise<void> {
   await Promise.all([...servers, ...pair, witness, "client"].map((node) => trust(node, "/etc/acme/*.crt")));
 }
 
-/** The lab's machines have no FUSE device. Each response names its host. */
+/** Each response names its host. */
 async function prepareServer(node: string): Promise<void> {
   await setUpWebServer(node);
-  await asRoot(
-    node,
-    `echo 'c /dev/fuse 0666 - - - 10:229' >/etc/tmpfiles.d/fuse.conf; systemd-tmpfiles --create fuse.conf
-    echo 'add_header X-Host $hostname always;' >/etc/nginx/conf.d/host.conf`,
-  );
+  await asRoot(node, `echo 'add_header X-Host $hostname always;' >/etc/nginx/conf.d/host.conf`);
 }
 
 async function installWiki(): Promise<void> {
