@@ -24,6 +24,7 @@ it("connects to the controller's local URL, not its public one", () => {
   expect(connectWith(facts)).toEqual({
     url: "http://192.0.2.10:7700",
     headers: { authorization: "Bearer bha_mine" },
+    dataDir: data,
   });
 });
 

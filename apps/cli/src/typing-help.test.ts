@@ -30,7 +30,7 @@ describe("completion", () => {
     ["wlbs drainstop --deadline 5m 'web:web-2", "web:web-2"],
     ["wlbs drainstop --deadline ", ""],
     ["wlbs drainstop web ", ""],
-    ["wlbs drain web:web-1 ", "all all:80 dns-tcp dns-udp"],
+    ["wlbs drain web:web-1 ", "all all:80 dns-tcp dns-udp worker:jobs"],
     ["mscs restart ", "data:sql data:sql/ip data:sql/disk mail:imap mail:imap/ip"],
     ["move s", "sql"],
     ["move data/", "data/sql"],

@@ -19,7 +19,7 @@ import {
 } from "./move-in.ts";
 import { allIsUp, problems, seconds, slowly } from "./shown.ts";
 import { everyUserDoes, expectNothingLost, requestsSince, startUsers, withoutErrors } from "./users.ts";
-import { noteRuns, overlaps, runs } from "./worker.ts";
+import { noteRuns, overlaps } from "./worker.ts";
 
 useOldSite();
 

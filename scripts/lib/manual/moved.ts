@@ -22,6 +22,7 @@ export const mergedPages: Record<string, string> = {
 /** Sections that were renamed or moved: for each released page, the old anchor and its new place. */
 export const movedSections: Record<string, Record<string, string>> = {
   "getting-started/production": { "set-up-alerts-and-backups": "getting-started/production#set-up-alerts" },
+  "guides/pgbouncer": { "set-it-up": "guides/pgbouncer#set-up-pauses" },
   "guides/routine-work": {
     "renew-certificates-on-a-front-cluster": "guides/move-an-application-in#6-renew-the-certificates",
   },

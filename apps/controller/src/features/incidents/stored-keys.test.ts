@@ -52,6 +52,7 @@ function keysOf({ host, view, pair, offline = [], refusal }: Fault): string[] {
   const fleetCache = {
     applied: { plan: { intent: { wlbs: {}, mscs: {} }, policies } },
     nodes: refusal ? [spare] : [],
+    node: none,
     policyOf: none,
     unknownPolicyOf: none,
   };
