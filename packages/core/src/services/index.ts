@@ -26,7 +26,7 @@ export { setupStepOf, waitForUsed } from "./setup.ts";
 export { strandedGroups } from "./stranded-groups.ts";
 export { strandedRules, strandedWorkers } from "./stranded-rules.ts";
 export { type TrackedService, track, withoutEvidence } from "./track.ts";
-export { judgeUnit, refuseRestart, type UnitVerdict, unitFix, unitOf } from "./units.ts";
+export { judgeUnit, probedUnitOf, refuseRestart, type UnitVerdict, unitFix } from "./units.ts";
 export { unknownNode } from "./unreported.ts";
 export { linksOf, withUses } from "./uses.ts";
 export { handoverMaxMs, judgeWorker, workerIdentity } from "./worker.ts";

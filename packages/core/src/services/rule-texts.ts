@@ -7,7 +7,7 @@ import type { PortRule, WlbsPolicy } from "../wlbs/types.ts";
 import { detailOf, details, having, is, linkFix, names, ownersOf, percent, shareOf } from "./nodes.ts";
 import type { NodeVerdict } from "./service.ts";
 import { explain } from "./status.ts";
-import { isServerFailure, unitFix, unitOf } from "./units.ts";
+import { isServerFailure, probedUnitOf, unitFix, unitOf } from "./units.ts";
 
 export interface RuleFacts {
   cluster: string;
@@ -110,20 +110,27 @@ function allFailText({ rule, nodes }: RuleFacts): string {
   if (unit && failing.some(is("no-listener"))) return `${unit} is not listening on any host`;
   if (failing.some(is("no-listener")))
     return `nothing listens on ${rule.protocol === "both" ? "the" : `the ${rule.protocol.toUpperCase()}`} port on any host`;
-  const what = unit ? `${unit} fails the health check on every host` : "no host passes the health check";
+  const what = probedUnitOf(rule)
+    ? `${unit} fails the health check on every host`
+    : "no host passes the health check";
   return `${what} (${causes.length === 1 ? causes[0] : details(failing)})`;
 }
 
 /** For example "nginx.service on web-1: connection refused". */
 function unitDetails(rule: PortRule, nodes: readonly NodeVerdict[]): string {
-  const unit = unitOf(rule);
+  const unit = probedUnitOf(rule);
   return unit && nodes.every(isServerFailure) ? `${unit} on ${details(nodes)}` : details(nodes);
 }
 
 function repairFix({ cluster, rule, nodes }: RuleFacts): Fix | string {
-  const unit = unitOf(rule);
-  const broken = nodes.filter(isServerFailure).map(({ node }) => node);
-  if (unit && broken.length > 0) return unitFix(cluster, unit, broken);
+  const broken = nodes.filter(isServerFailure);
+  const unit = broken.some(is("no-listener", "stalled")) ? unitOf(rule) : probedUnitOf(rule);
+  if (unit && broken.length > 0)
+    return unitFix(
+      cluster,
+      unit,
+      broken.map(({ node }) => node),
+    );
   const failing = having(nodes, "fails");
   const where = names(failing);
   if (failing.every(is("no-lease"))) return `Check the agent on ${where}: systemctl status bulkhead-agent.`;
