@@ -7,7 +7,7 @@ import type { PortRule, WlbsPolicy } from "../wlbs/types.ts";
 import { detailOf, details, having, is, linkFix, names, ownersOf, percent, shareOf } from "./nodes.ts";
 import type { NodeVerdict } from "./service.ts";
 import { explain } from "./status.ts";
-import { isServerFailure, probedUnitOf, unitFix, unitOf } from "./units.ts";
+import { isServerFailure, probedUnitOf, probesMount, unitFix, unitOf } from "./units.ts";
 
 export interface RuleFacts {
   cluster: string;
@@ -139,6 +139,8 @@ function repairFix({ cluster, rule, nodes }: RuleFacts): Fix | string {
     return `Check whether the server on ${where} is hung or has reached its connection limit.`;
   if (failing.every(is("not-on-virtual-ip")))
     return `Make the server on ${where} listen on the virtual IP, or on all addresses.`;
+  if (probesMount(rule) && !failing.some(is("no-listener")))
+    return `Repair the mount or the server on ${where}, whichever the probe names.`;
   const probe = rule.probe ? "a probe that connects to the port" : "a probe on the rule";
   return failing.some(is("no-listener"))
     ? `Start the server on ${where}. With ${probe}, hosts without a server get no clients.`
