@@ -1,4 +1,4 @@
-/** What exists before the guide begins: a wiki on one server, enrolled machines, an ACME authority, S3 storage and a build server. */
+/** The guide's starting point: a wiki on one server, enrolled machines, an ACME authority, S3 storage and a build server. */
 import { afterAll, beforeAll, beforeEach } from "vitest";
 import { s3, startS3 } from "../databases/s3.ts";
 import { owner, webHosts } from "../fleet.ts";

@@ -1,4 +1,4 @@
-/** What Bulkhead shows about the site. */
+/** Reads the site's states and problems from Bulkhead. */
 import { expect } from "vitest";
 import { type Snapshot, servedBy, snapshot, webHosts } from "../fleet.ts";
 import { patience } from "../replicated/pair.ts";

@@ -1,4 +1,4 @@
-/** What a real server shows of the state in its idle sessions. */
+/** Signs of session state in a real server's idle connections. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";

@@ -1,4 +1,4 @@
-/** What an update or a release script has printed in one step of a job. */
+/** The output of an update or a release script in one step of a job. */
 import { Button } from "@bulkhead/ui/button.tsx";
 import { type ReactNode, useLayoutEffect, useRef, useState } from "react";
 import { ErrorNotice } from "../api/error-notice.tsx";

@@ -3,7 +3,7 @@ import type { Permission } from "@bulkhead/core/people";
 import type { JobView } from "../context-jobs.ts";
 import type { Condition } from "./condition.ts";
 
-/** What a caller needs to start each kind of job. */
+/** The permission that starts each kind of job. */
 export const jobPermissions: Record<JobView["kind"], Permission> = {
   deployment: "deploy",
   "key-rotation": "deploy",
@@ -16,7 +16,7 @@ export const jobPermissions: Record<JobView["kind"], Permission> = {
   release: "release",
 };
 
-/** What a caller needs to cancel or resume a job. A releaser can only start one. */
+/** The permission that cancels or resumes a job. A releaser can only start one. */
 export function controlPermission(kind: JobView["kind"]): Permission {
   return kind === "release" ? "operate" : jobPermissions[kind];
 }

@@ -7,7 +7,7 @@ import type { Place } from "../problems/index.ts";
 import { createRisk } from "./create.ts";
 import type { Risk } from "./risk.ts";
 
-/** What a primary has reported, with the addresses of its group. */
+/** A primary's report, with the addresses of its group. */
 export type ServerSessions = DatabaseAnswer<"sessionState"> & { addresses: readonly string[] };
 
 type SessionState = ServerSessions["connections"][number]["state"];

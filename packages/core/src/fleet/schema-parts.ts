@@ -39,7 +39,7 @@ export const signature = z
 
 export const expiringCertificate = z.object({ expiresAt: count, isRejected: z.boolean() });
 
-/** What clients check in a certificate. Times are in epoch milliseconds. */
+/** The parts of a certificate that clients check. Times are in epoch milliseconds. */
 export const servedCertificate = z.object({
   /** The name that was requested with SNI. */
   serverName: z.string().max(253).nullable(),

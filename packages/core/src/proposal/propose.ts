@@ -49,7 +49,7 @@ interface Chosen extends Omit<Answers, "machines"> {
   page: SitePage | null;
 }
 
-/** What the hosts answered for a website's URL. Null without a valid URL, or while an earlier answer doesn't work. */
+/** The hosts' answers for a website's URL. Null without a valid URL, or while an earlier answer doesn't work. */
 export function siteTrial(site: Site, answers: Answers): SiteTrial | null {
   const machines = machinesNamed(site.machines, answers.machines);
   if (answers.kind !== "website" || "problem" in readSiteUrl(answers.url)) return null;

@@ -17,7 +17,7 @@ const nodes = [1, 2].map((number) => ({
 interface Run {
   flags?: SiteFlags;
   isTerminal?: boolean;
-  /** What the hosts answer for each try of the URL. */
+  /** The hosts' answers to each try of the URL. */
   visits?: Parameters<typeof servingSite>[1][];
 }
 

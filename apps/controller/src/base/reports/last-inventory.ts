@@ -9,7 +9,7 @@ export function lastInventory({ name, inventory }: NodeRow, live: LiveFleet): In
   return live.get(name)?.inventory ?? (inventory as InventoryReport | null);
 }
 
-/** What releases have installed on the node. A record from an earlier cluster does not count. */
+/** The version that releases have installed on the node. A record from an earlier cluster does not count. */
 export function installedOn(
   row: NodeRow | null | undefined,
   live: LiveFleet,

@@ -13,7 +13,7 @@ export interface RedisServer extends GroupServer {
   addresses: string[];
 }
 
-/** What Redis has sent, or why it has sent nothing. */
+/** Redis's response, or the reason why there is none. */
 export type RedisAnswer = { reply: string } | { failure: "refused" | "timeout" | "other" };
 
 const say = defineMessages({

@@ -14,7 +14,7 @@ import { refuseTaking } from "../obstacles.ts";
 import { patchOrder } from "../plan.ts";
 import { hasVersion, type ReleaseRequest, releaseScript } from "./request.ts";
 
-/** What a release installs. It is decided when the job gets its turn, because an earlier release may change the cluster's version. */
+/** A release's target. It is decided when the job gets its turn, because an earlier release may change the cluster's version. */
 export interface ReleaseTarget {
   version: string;
   /** The cluster's version before the release. Null before its first one. */

@@ -24,7 +24,7 @@ export const versionPattern = /^(?!-)[^\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]{1,128}$/u
 export const versionHint =
   "Enter a version of 1 to 128 printable characters that does not begin with a hyphen.";
 
-/** What a host has recorded about the application of its cluster. */
+/** A host's record of its application's version. */
 export interface Installed {
   cluster: string;
   /** The last version whose installation succeeded. */

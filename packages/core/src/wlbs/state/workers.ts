@@ -1,4 +1,4 @@
-/** What a host knows about where the workers may be running. Workers are identified by their units. */
+/** A host's knowledge of where the workers may be running. Workers are identified by their units. */
 
 /** The agent's report on this host's units. */
 export interface WorkerReport {

@@ -18,7 +18,7 @@ const GRACE_MS = 4_000;
 /** For systemd to kill a unit after its stop timeout. */
 const KILL_MS = 1_000;
 
-/** What the agent must do with a worker. */
+/** The agent's instruction for one worker. */
 export interface WorkerAssignment extends Pick<WorkerView, "state" | "owner"> {
   worker: WorkerPolicy;
   role: "run" | "standby" | "waiting" | "minority";

@@ -1,4 +1,4 @@
-/** What a release does on one host, or its undo: the parts of the step that differ from a patch run's. */
+/** The parts of a host's step in a release, or in its undo, that differ from a patch run's. */
 import {
   advanceRelease,
   fallbackOf,
