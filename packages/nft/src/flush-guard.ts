@@ -46,8 +46,9 @@ export class FlushGuard {
   async #write(vips: readonly string[]): Promise<void> {
     this.#vips = vips.join();
     this.#renewedAt = performance.now();
+    // TCP is given by number, because a minimal system has no /etc/protocols.
     const lines = vips.map(
-      (vip) => `xfrm policy update dst ${vip} proto tcp ${ours} ${isUnmarked} limit time-hard ${lifetimeS}`,
+      (vip) => `xfrm policy update dst ${vip} proto 6 ${ours} ${isUnmarked} limit time-hard ${lifetimeS}`,
     );
     const problem = await withScript(lines, (path) => runTool("ip", ["-batch", path])).then(
       (result) => (result.status === 0 ? null : firstErrorLine(result)),
