@@ -2,37 +2,29 @@
 import type { DatabaseSamples } from "@bulkhead/api";
 import { type DatabaseSample, machineRetention } from "@bulkhead/core/history";
 import { type DatabaseReading, transactionRate } from "@bulkhead/core/mscs";
+import { type EveryMinute, everyMinute } from "../../base/every-minute.ts";
 import type { Base } from "../../base/feature.ts";
 import { rounded, stepsOf } from "../service-history/service.ts";
 import { type Database, deployedDatabases } from "./catalog.ts";
 import type { Readings } from "./readings.ts";
 
-const minuteMs = 60_000;
-
 type Options = Pick<Base, "db" | "fleetCache" | "clock" | "log"> & { readings: Readings };
 
 export class DatabaseSampler {
   readonly #options: Options;
-  #minute: number;
-  #work: Promise<void> | null = null;
+  readonly #minutes: EveryMinute;
   /** The reading behind each service's previous sample. */
   #previous = new Map<string, DatabaseReading>();
   #isClosed = false;
 
   constructor(options: Options) {
     this.#options = options;
-    this.#minute = Math.floor(options.clock.nowMs() / minuteMs);
+    this.#minutes = everyMinute(options, "could not store the databases' load", (at) => this.#store(at));
   }
 
   /** Call this every second. A minute that cannot be stored becomes a gap in the charts. */
   check(): void {
-    const { clock, log } = this.#options;
-    const minute = Math.floor(clock.nowMs() / minuteMs);
-    if (minute === this.#minute || this.#work) return;
-    this.#minute = minute;
-    this.#work = this.#store(minute * minuteMs)
-      .catch((error: unknown) => log.warn({ err: error }, "could not store the databases' load"))
-      .finally(() => (this.#work = null));
+    this.#minutes.check();
   }
 
   /** Doesn't wait for the nodes, whose answers are then dropped. */

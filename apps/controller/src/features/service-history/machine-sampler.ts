@@ -4,11 +4,10 @@ import { usageReading } from "@bulkhead/api/usage-text";
 import type { MachineSample } from "@bulkhead/core/history";
 import type { ClusterView } from "@bulkhead/core/mscs";
 import { serviceId } from "@bulkhead/core/services";
+import { type EveryMinute, everyMinute } from "../../base/every-minute.ts";
 import type { Base } from "../../base/feature.ts";
 import { mscsPairs } from "../../base/plan-clusters.ts";
 import { mergedView, nodeReports } from "../../base/reports/pair-reports.ts";
-
-const minuteMs = 60_000;
 
 interface Options extends Pick<Base, "db" | "fleetCache" | "live" | "clock" | "log"> {
   readUsage(names: readonly string[]): Promise<NodeUsage[]>;
@@ -16,27 +15,20 @@ interface Options extends Pick<Base, "db" | "fleetCache" | "live" | "clock" | "l
 
 export class MachineSampler {
   readonly #options: Options;
-  #minute: number;
-  #work: Promise<void> | null = null;
+  readonly #minutes: EveryMinute;
 
   constructor(options: Options) {
     this.#options = options;
-    this.#minute = Math.floor(options.clock.nowMs() / minuteMs);
+    this.#minutes = everyMinute(options, "could not store the machines' usage", (at) => this.#store(at));
   }
 
   /** Call this every second. A minute that cannot be stored becomes a gap in the charts. */
   check(): void {
-    const { clock, log } = this.#options;
-    const minute = Math.floor(clock.nowMs() / minuteMs);
-    if (minute === this.#minute || this.#work) return;
-    this.#minute = minute;
-    this.#work = this.#store(minute * minuteMs)
-      .catch((error: unknown) => log.warn({ err: error }, "could not store the machines' usage"))
-      .finally(() => (this.#work = null));
+    this.#minutes.check();
   }
 
   async close(): Promise<void> {
-    await this.#work;
+    await this.#minutes.finished();
   }
 
   async #store(at: number): Promise<void> {
