@@ -79,7 +79,8 @@ async function run(check: OutsideCheck, source: string, observer: Observer): Pro
       });
     },
   };
-  const { ok, text, refused, isUnasked, isTimeout = false, ...more } = await send(target, request, observer);
+  const outcome = await send(target, request, observer);
+  const { ok, text, refused, isUnasked, isTimeout = false, isGatewayError: _, ...more } = outcome;
   const endedAt = observer.monotonicMs();
   if (isUnasked || seen.localError)
     return skipped(isUnasked ? text : `cannot open a connection (${seen.localError})`);

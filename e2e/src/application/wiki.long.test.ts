@@ -182,6 +182,9 @@ it("shows the site as down within 15 s when PHP has stopped everywhere", async (
   await expect.poll(() => stateOf("web/site"), slowly).toBe("down");
   console.log(`The site was shown as down after ${seconds(Date.now() - since)}.`);
   expect(Date.now() - since).toBeLessThan(15_000);
+  const status = await typed("bulkhead status", { exitCode: 6 });
+  expect(status).toContain("Start or repair the application on");
+  expect(status).not.toContain("nginx.service");
   await onHosts("systemctl start php8.4-fpm");
   await allIsUp();
   await everyUserDoes("edit");

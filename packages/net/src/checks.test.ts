@@ -63,6 +63,16 @@ test("checks an HTTP response's status and body", async () => {
   expect(await checkHttp(at(port), { ...expected, bodyContains: "ill" })).toMatchObject({ ok: false });
 });
 
+test.each([
+  [500, undefined],
+  [502, true],
+  [503, undefined],
+  [504, true],
+])("status %i points to the application behind the server: %s", async (status, isGatewayError) => {
+  const port = await listening(createHttpServer((_, response) => response.writeHead(status).end()));
+  expect((await checkHttp(at(port), expected)).isGatewayError).toBe(isGatewayError);
+});
+
 test("a server that accepts but never responds times out", async () => {
   const silent = createServer((socket) => socket.on("error", () => undefined).resume());
   const port = await listening(silent);

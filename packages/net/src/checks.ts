@@ -34,6 +34,8 @@ export interface CheckOutcome {
   /** Nothing listens on this address, but the service may listen on another. */
   refused: boolean;
   isTimeout?: true;
+  /** Status 502 or 504: the web server works, but the application behind it does not. */
+  isGatewayError?: true;
   /** The check could not run, for example because its CA file is missing. The service may still be healthy. */
   isUnasked?: true;
   /** The server's certificate, if the check passed and it expires soon. */
@@ -101,7 +103,10 @@ export async function checkHttp(target: CheckTarget, expected: HttpExpectation):
     const status = response.statusCode ?? 0;
     if (status < expected.statusMin || status > expected.statusMax) {
       response.destroy();
-      return failed(`status ${status}, expected ${expected.statusMin}-${expected.statusMax}`);
+      return {
+        ...failed(`status ${status}, expected ${expected.statusMin}-${expected.statusMax}`),
+        ...((status === 502 || status === 504) && { isGatewayError: true }),
+      };
     }
     const certificate = certificateOf(response.socket);
     const isFound = await contains(response, expected.bodyContains);

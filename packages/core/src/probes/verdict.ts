@@ -11,6 +11,7 @@ export interface ProbeOutcome {
   /** A description, such as "connection refused". */
   text: string;
   isTimeout?: true;
+  isGatewayError?: true;
   /** The probe could not run, which does not mean that the service has failed. */
   isUnasked?: true;
 }
@@ -25,6 +26,7 @@ export interface ProbeState {
   unasked: string | null;
   /** The result that `text` describes. */
   isTimeout?: true | undefined;
+  isGatewayError?: true | undefined;
 }
 
 /** The state before the first result. */
@@ -42,8 +44,8 @@ export function nextProbeState(
   if (outcome.isUnasked) return { ...state, unasked: outcome.text };
   const { health } = state;
   const observed = outcome.ok ? "healthy" : "failing";
-  const { text, isTimeout } = outcome;
-  const changed = { health: observed, against: 0, text, unasked: null, isTimeout } as const;
+  const { text, isTimeout, isGatewayError } = outcome;
+  const changed = { health: observed, against: 0, text, unasked: null, isTimeout, isGatewayError } as const;
   if (observed === health || (health === "unknown" && outcome.ok)) return changed;
   const against = state.against + 1;
   const needed = outcome.ok ? rise : fall;
@@ -57,7 +59,7 @@ export interface JointVerdict {
   unasked: string | null;
   /** See `RuleView.isProbeOnTrial`. */
   isOnTrial: boolean;
-  failure?: { probe: number; isTimeout: boolean };
+  failure?: { probe: number; isTimeout: boolean; isGatewayError?: true };
 }
 
 interface JudgedProbe {
@@ -77,7 +79,13 @@ export function jointVerdict(probes: readonly JudgedProbe[]): JointVerdict | nul
   const deciding = probes.filter(({ state }) => state.health === health);
   const [first] = failing;
   return {
-    ...(first && { failure: { probe: probes.indexOf(first), isTimeout: first.state.isTimeout === true } }),
+    ...(first && {
+      failure: {
+        probe: probes.indexOf(first),
+        isTimeout: first.state.isTimeout === true,
+        ...(first.state.isGatewayError && { isGatewayError: true }),
+      },
+    }),
     health,
     text: joined(deciding, "text"),
     unasked: joined(probes, "unasked"),

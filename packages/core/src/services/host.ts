@@ -15,6 +15,7 @@ import {
 import { type HostFinding, hostDetail } from "./host-details.ts";
 import { renderNode } from "./nodes.ts";
 import type { NodeHealth, NodeVerdict, ServiceNode } from "./service.ts";
+import { suspectOf } from "./suspect.ts";
 
 export interface HostEvidence {
   node: string;
@@ -108,7 +109,12 @@ function probeFinding(rule: PortRule, view: View): Finding {
   const probe = probes[index];
   const detail = hostDetail("probe-fails", view.healthText, rule);
   if (!view.isProbeOnTrial || view.listener === "none" || view.listener === "stalled")
-    return { health: "fails", detail, lagMs: probe ? failureLagMs(probe, isTimeout) : 0 };
+    return {
+      health: "fails",
+      detail,
+      suspect: suspectOf(rule, view),
+      lagMs: probe ? failureLagMs(probe, isTimeout) : 0,
+    };
   // The probe may be wrong. It still takes the host out of service, but doesn't show that any client has failed.
   return view.ownedCount > 0
     ? { ...found("unchecked", "probe-on-trial"), detail: hostDetail("probe-on-trial", detail) }

@@ -7,7 +7,8 @@ import type { PortRule, WlbsPolicy } from "../wlbs/types.ts";
 import { detailOf, details, having, is, linkFix, names, ownersOf, percent, shareOf } from "./nodes.ts";
 import type { NodeVerdict } from "./service.ts";
 import { explain } from "./status.ts";
-import { isServerFailure, probedUnitOf, probesMount, unitFix, unitOf } from "./units.ts";
+import { suspectFix } from "./suspect.ts";
+import { isServerFailure, unitFix, unitOf } from "./units.ts";
 
 export interface RuleFacts {
   cluster: string;
@@ -100,6 +101,8 @@ export const aside = (hosts: NodeVerdict[]): string => (hosts.length > 0 ? ` (${
 const servedBy = (owners: NodeVerdict[]): string =>
   `served by ${owners.length === 1 ? names(owners) : plural(owners.length, "host")}`;
 
+const blamesUnit = (node: NodeVerdict): boolean => isServerFailure(node) && node.suspect === undefined;
+
 function allFailText({ rule, nodes }: RuleFacts): string {
   const failing = having(nodes, "fails");
   const isEverywhere = having(nodes, "works", "unchecked", "pending").length === 0;
@@ -110,27 +113,25 @@ function allFailText({ rule, nodes }: RuleFacts): string {
   if (unit && failing.some(is("no-listener"))) return `${unit} is not listening on any host`;
   if (failing.some(is("no-listener")))
     return `nothing listens on ${rule.protocol === "both" ? "the" : `the ${rule.protocol.toUpperCase()}`} port on any host`;
-  const what = probedUnitOf(rule)
-    ? `${unit} fails the health check on every host`
-    : "no host passes the health check";
+  const what =
+    unit && failing.every(blamesUnit)
+      ? `${unit} fails the health check on every host`
+      : "no host passes the health check";
   return `${what} (${causes.length === 1 ? causes[0] : details(failing)})`;
 }
 
 /** For example "nginx.service on web-1: connection refused". */
 function unitDetails(rule: PortRule, nodes: readonly NodeVerdict[]): string {
-  const unit = probedUnitOf(rule);
-  return unit && nodes.every(isServerFailure) ? `${unit} on ${details(nodes)}` : details(nodes);
+  const unit = unitOf(rule);
+  return unit && nodes.every(blamesUnit) ? `${unit} on ${details(nodes)}` : details(nodes);
 }
 
 function repairFix({ cluster, rule, nodes }: RuleFacts): Fix | string {
-  const broken = nodes.filter(isServerFailure);
-  const unit = broken.some(is("no-listener", "stalled")) ? unitOf(rule) : probedUnitOf(rule);
-  if (unit && broken.length > 0)
-    return unitFix(
-      cluster,
-      unit,
-      broken.map(({ node }) => node),
-    );
+  const unit = unitOf(rule);
+  const broken = nodes.filter(blamesUnit).map(({ node }) => node);
+  if (unit && broken.length > 0) return unitFix(cluster, unit, broken);
+  const suspect = nodes.find((node) => node.suspect)?.suspect;
+  if (suspect) return suspectFix(suspect, names(nodes.filter((node) => node.suspect === suspect)));
   const failing = having(nodes, "fails");
   const where = names(failing);
   if (failing.every(is("no-lease"))) return `Check the agent on ${where}: systemctl status bulkhead-agent.`;
@@ -139,8 +140,6 @@ function repairFix({ cluster, rule, nodes }: RuleFacts): Fix | string {
     return `Check whether the server on ${where} is hung or has reached its connection limit.`;
   if (failing.every(is("not-on-virtual-ip")))
     return `Make the server on ${where} listen on the virtual IP, or on all addresses.`;
-  if (probesMount(rule) && !failing.some(is("no-listener")))
-    return `Repair the mount or the server on ${where}, whichever the probe names.`;
   const probe = rule.probe ? "a probe that connects to the port" : "a probe on the rule";
   return failing.some(is("no-listener"))
     ? `Start the server on ${where}. With ${probe}, hosts without a server get no clients.`

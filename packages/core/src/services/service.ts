@@ -3,6 +3,7 @@ import type { Fix } from "../fixes/fix.ts";
 import type { Message } from "../fleet/index.ts";
 import type { BackupState } from "../mscs/index.ts";
 import type { HostFinding } from "./host-details.ts";
+import type { Suspect } from "./suspect.ts";
 
 /** An owner that has missed two reports may be dead, although its peer still shows the group online. */
 export const missedReportsMs = 2_200;
@@ -87,6 +88,7 @@ export interface NodeVerdict extends Omit<ServiceNode, "detail"> {
   detail: Message | null;
   /** Absent if the detail has arguments, such as a probe's output. */
   finding?: HostFinding | undefined;
+  suspect?: Suspect | undefined;
   /** How long the evidence for `health` trails reality, such as the time that a probe needs to fail. */
   lagMs: number;
 }

@@ -17,14 +17,6 @@ import { type NodeVerdict, serviceId } from "./service.ts";
 
 export const unitOf = ({ unit }: Pick<PortRule, "unit">): string | null => (unit ? fullUnitName(unit) : null);
 
-export const probesMount = (rule: PortRule): boolean =>
-  probesOf(rule).some(({ check }) => check.kind === "mount");
-
-/** The unit that a failing probe points to. A report doesn't say which probe has failed, and no restart repairs a mount. */
-export function probedUnitOf(rule: PortRule): string | null {
-  return probesMount(rule) ? null : unitOf(rule);
-}
-
 /** A restart repairs no lease, link or listening address. A failing probe has no finding. */
 export function isServerFailure({ health, finding }: NodeVerdict): boolean {
   return health === "fails" && (finding === undefined || finding === "no-listener" || finding === "stalled");

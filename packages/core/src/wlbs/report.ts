@@ -51,8 +51,10 @@ const rule = z.object({
   health: z.enum(["none", "unknown", "healthy", "failing"]),
   /** The last result of a failing probe, for example "connection refused". */
   healthText: programOutput.nullable(),
-  /** The position of the first failing probe, and whether it got no response. Absent from agents up to 0.4. */
-  failure: z.object({ probe: count, isTimeout: z.boolean() }).exactOptional(),
+  /** The position of the first failing probe, and whether it got no response, or status 502 or 504. Absent from agents up to 0.4. */
+  failure: z
+    .object({ probe: count, isTimeout: z.boolean(), isGatewayError: z.literal(true).exactOptional() })
+    .exactOptional(),
   /** The probe keeps failing and recovering, so it counts as failing until it has passed for this long. */
   holdMs: count.exactOptional(),
   /** The failing probe replaced a check that passed, and has never passed itself, so the fault may be in the probe. */

@@ -3,12 +3,19 @@ import { fixTo, fixWith } from "../../fixes/fix.ts";
 import { withPeriod } from "../../fleet/index.ts";
 import { linkFix } from "../../services/nodes.ts";
 import { serviceId } from "../../services/service.ts";
+import { type Suspect, suspectFix } from "../../services/suspect.ts";
 import { unitFix } from "../../services/units.ts";
 import { connectionFix, notReporting } from "./nodes.ts";
 import type { OfMember, OfNode, ProblemText } from "./text.ts";
 
 type Silent = OfNode & { isOnline: boolean };
 type Absent = OfMember & { cause: string | null };
+interface FailingProbe {
+  unit: string | null;
+  suspect?: Suspect | undefined;
+  holdMs?: number;
+}
+
 type OfRule = OfMember & { rule: string; isServing: boolean };
 type RuleOff = OfRule & { state: "disabled" | "draining"; target: string };
 
@@ -107,12 +114,16 @@ export const hostTexts = {
     message: `${effect(rule)} its health probe has no result yet.`,
     fix: "Wait for the first result, which takes at most the probe's period plus its timeout.",
   }),
-  "probe-fails": ({ unit, holdMs = 0, ...rule }: OfRule & { unit: string | null; holdMs?: number }) => ({
-    message:
-      holdMs > 0
-        ? `${effect(rule)} ${unit ?? "its health probe"} keeps failing and recovering. While healthier hosts exist, it must pass for ${holdMs / 1000} s before it returns.`
-        : `${effect(rule)} ${unit ? `${unit} fails its health check` : "its health probe is failing"}.`,
-    fix: `Repair the service on ${rule.node}.${holdMs > 0 ? "" : " The host takes clients again as soon as the probe passes."}`,
-    ...(unit && unitFix(rule.cluster, unit, [rule.node])),
-  }),
+  "probe-fails": ({ unit: server, suspect, holdMs = 0, ...rule }: OfRule & FailingProbe) => {
+    const unit = suspect ? null : server;
+    const repair = suspect ? suspectFix(suspect, rule.node) : `Repair the service on ${rule.node}.`;
+    return {
+      message:
+        holdMs > 0
+          ? `${effect(rule)} ${unit ?? "its health probe"} keeps failing and recovering. While healthier hosts exist, it must pass for ${holdMs / 1000} s before it returns.`
+          : `${effect(rule)} ${unit ? `${unit} fails its health check` : "its health probe is failing"}.`,
+      fix: `${repair}${holdMs > 0 ? "" : " The host takes clients again as soon as the probe passes."}`,
+      ...(unit && unitFix(rule.cluster, unit, [rule.node])),
+    };
+  },
 };

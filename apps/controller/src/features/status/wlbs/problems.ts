@@ -14,7 +14,7 @@ import {
   type Wording,
 } from "@bulkhead/core/problems";
 import { findingKey, stopCommandOf, withActions } from "@bulkhead/core/released";
-import { probedUnitOf } from "@bulkhead/core/services";
+import { suspectOf, unitOf } from "@bulkhead/core/services";
 import { formatRuleTarget, hasBadLink, isMissedByPeers } from "@bulkhead/core/wlbs";
 
 type Cluster = Omit<WlbsSnapshot, "why">;
@@ -130,7 +130,7 @@ function ruleProblem(cluster: Cluster, { node, status }: Host, rule: WlbsRule): 
   if (isServing && cluster.findings.some(({ kind }) => kind === "probe-fails-everywhere")) return null;
   return create("probe-fails", `probe ${name}`, {
     severity: isServing ? "note" : "warn",
-    args: { ...args, unit: probedUnitOf(rule), holdMs: view.holdMs ?? 0 },
+    args: { ...args, unit: unitOf(rule), suspect: suspectOf(rule, view), holdMs: view.holdMs ?? 0 },
     evidence: view.healthText ? [probeResult(view.healthText, rule)] : [],
   });
 }
