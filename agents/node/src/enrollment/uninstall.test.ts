@@ -42,14 +42,16 @@ it("with --force, leaves the cluster and then removes everything", async () => {
   expect(files()).toEqual([]);
 });
 
-it("keeps the settings of a controller on the same machine", async () => {
-  await fixture.linkedAgent();
-  await fixture.stopAgents();
-  const settings = join(fixture.root, "etc/bulkhead/server.yaml");
-  writeFileSync(settings, "port: 7700\n");
-  expect(await remove()).toMatchObject({ ok: true });
-  expect(files().map(({ name }) => name)).toEqual(["server.yaml"]);
-});
+it.each(["server.yaml", "backup-passphrase"])(
+  "keeps the %s of a controller on the same machine",
+  async (file) => {
+    await fixture.linkedAgent();
+    await fixture.stopAgents();
+    writeFileSync(join(fixture.root, "etc/bulkhead", file), "text\n");
+    expect(await remove()).toMatchObject({ ok: true });
+    expect(files().map(({ name }) => name)).toEqual([file]);
+  },
+);
 
 it("treats a node without keys as a cluster member if it has service state", async () => {
   await servingNode();

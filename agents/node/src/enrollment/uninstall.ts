@@ -130,8 +130,8 @@ function installedPaths({ root }: NodePaths): string[] {
     at("etc/systemd/system/bulkhead-agent-back.service"),
     at("usr/local/bin/bulkhead-agent"),
     at("opt/bulkhead"),
-    // A controller on the same machine keeps its settings in the same directory.
-    ...(existsSync(at("etc/bulkhead/server.yaml"))
+    // A controller on the same machine uses the same directory, and leaves its backups' passphrase there when it is purged.
+    ...(["server.yaml", "backup-passphrase"].some((name) => existsSync(at(`etc/bulkhead/${name}`)))
       ? ["agent.json", "agent.env", "authority.pem"].map((name) => at(`etc/bulkhead/${name}`))
       : [at("etc/bulkhead")]),
     declaredDirectory(root),
