@@ -56,7 +56,7 @@ export const say = defineMessages({
   unconfirmed: (nodes: string[]) =>
     `unconfirmed, because ${formatList(nodes)} did not report the change. Check bulkhead problems, then apply again.`,
   "database-left": ({ service, primary, replica }: LeavingDatabase) =>
-    `${primary} has the current data of ${service}, and the copy on ${replica} is older. Both would start read-only. To run the database alone, delete standby.signal in its data directory on ${primary}, enable and start PostgreSQL's own service, and run SELECT pg_drop_replication_slot('bulkhead').`,
+    `${primary} has the current data of ${service}, and the copy on ${replica} is older. Both would start read-only. To run the database alone, delete standby.signal in its data directory on ${primary}, set listen_addresses, enable and start PostgreSQL's own service, and run SELECT pg_drop_replication_slot('bulkhead').`,
 
   // A node's health.
   silent: (node: string) => `${node} is not reporting`,
