@@ -26,6 +26,10 @@ export class Background {
     });
   }
 
+  get output(): string {
+    return this.#lines.join("\n");
+  }
+
   #record(line: string): void {
     const logs = process.env["BULKHEAD_TEST_LOGS"];
     this.#lines.push(line);

@@ -1,4 +1,4 @@
-/** Five bare machines become a protected site with the manual's eight commands. It then survives an admin's daily work. */
+/** Five bare machines become a protected site with the manual's commands. It then survives an admin's daily work. */
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { owner, pairView, servedBy, waitForHealthyPair } from "../fleet.ts";
@@ -83,7 +83,7 @@ beforeAll(async () => {
 beforeEach(keepJournalsOnFailure);
 afterAll(() => machines?.stop());
 
-it(`eight commands make a protected site on ${variant}`, async () => {
+it(`the manual's commands make a protected site on ${variant}`, async () => {
   const start = performance.now();
   const log = (step: string) =>
     console.log(`${step} after ${Math.round((performance.now() - start) / 1000)} s`);

@@ -1,8 +1,12 @@
 /** Reads the commands from the manual's path to production. The tests run exactly these, so an incorrect page fails them. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { withoutOutputs } from "../manual/output-blocks.ts";
 
 export const checkout = join(import.meta.dirname, "../../..");
+
+/** A page of the manual without the output that it shows. `file` is relative to the checkout. */
+export const readPage = (file: string): string => withoutOutputs(readFileSync(join(checkout, file), "utf8"));
 
 /** The values that a reader substitutes for the placeholders. */
 export interface Placeholders {
@@ -21,7 +25,7 @@ const pages = [
   "getting-started/production",
   "guides/manual-setup",
 ]
-  .map((name) => readFileSync(join(checkout, `docs/${name}.md`), "utf8"))
+  .map((name) => readPage(`docs/${name}.md`))
   .join("\n");
 
 export const playbook = (): string => /^```yaml\n(- name: .*?)^```$/ms.exec(pages)?.[1] ?? "";
@@ -46,8 +50,8 @@ const executed = new Set<string>();
 /** Commands that install the controller. The test in `src/installed` covers them. */
 const controllerInstallation = /^(npm run package|apt-get install .*\.\/|bulkhead server )/;
 
-/** `first-site.long.test.ts` covers these. */
-const guidedSetup = / --role |^bulkhead (init|database |show |logs |alerts add )/;
+/** `first-site.long.test.ts` and the tests in `src/manual` cover these. */
+const guidedSetup = / --role |^bulkhead (init|database |show |logs |alerts add |nodes$|export$)/;
 
 /** Commands for the replicated database. `production.long.test.ts` covers them. */
 export const databaseCommands = /postgres|^psql | mscs show /;
@@ -90,7 +94,7 @@ export function installCommandFor(role: Role, suite: string): string {
 
 /** The documented nginx configuration, using the certificate that the controller's built-in CA has issued in `data`. */
 export function nginxSite(data: string): string {
-  const page = readFileSync(join(checkout, "docs/guides/proxies.md"), "utf8");
+  const page = readPage("docs/guides/proxies.md");
   const [, site = ""] = /^```nginx\n(.*?)^```$/ms.exec(page) ?? [];
   return site.replaceAll(/\/etc\/ssl\/\w+\/bulkhead/g, `${data}/secrets/tls/server`);
 }

@@ -1,7 +1,5 @@
 /** Runs the code blocks of the PostgreSQL guides in the lab. */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
-import { checkout } from "../machines/manual.ts";
+import { readPage } from "../machines/manual.ts";
 import { nodes, protectedPair, sh } from "../replicated/pair.ts";
 import { outputOf } from "../system.ts";
 import { command } from "./cluster.ts";
@@ -17,7 +15,7 @@ export class Guide {
 
   /** `values` replaces words of the page's examples. */
   constructor(page: string, values: Record<string, string | number>) {
-    const text = readFileSync(join(checkout, page), "utf8");
+    const text = readPage(page);
     const examples = new RegExp(`\\b(${Object.keys(values).join("|")})\\b`, "g");
     this.blocks = [...text.matchAll(/^( *)```\w+\n(.*?)^ *```$/gms)].map(([, indent, code = ""]) =>
       code

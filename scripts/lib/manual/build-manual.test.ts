@@ -62,6 +62,13 @@ it("has every file that a released package installed, or a pointer to it", () =>
   expect(fs.readFileSync(path.join(docs, "controller.md"), "utf8")).toContain("(guides/controller.md)");
 });
 
+it("shows output in every output block", () => {
+  const empty = fs
+    .globSync("**/*.html", { cwd: site })
+    .filter((page) => /<!-- output: .*? -->\s*(?!\s|<pre><code[^>]*>\s*[^\s<])/.test(read(page)));
+  expect(empty, "Run npm run manual").toEqual([]);
+});
+
 it("has a target for every link, and loads nothing from elsewhere", () => {
   const pages = fs.globSync("**/*.html", { cwd: site });
   expect(pages).toEqual(expect.arrayContaining(["manual/index.html", "manual/reference/api.html"]));

@@ -368,6 +368,21 @@ export const slices: readonly Slice[] = [
     files: ["releases.long"],
     programs: systemBuilder,
   }),
+  slice("manual-tutorial", "The commands whose output the tutorial shows", {
+    folder: "manual",
+    files: ["tutorial.long"],
+    sharesData: true,
+  }),
+  slice("manual-getting-started", "The same for the getting-started pages and for faults", {
+    folder: "manual",
+    files: ["getting-started.long"],
+    programs: { ...systemBuilder, "chromium-headless-shell": "chromium-headless-shell" },
+  }),
+  slice("manual-guides", "The same for the guides", {
+    folder: "manual",
+    files: ["guides.long"],
+    programs: { ...systemBuilder, "chromium-headless-shell": "chromium-headless-shell" },
+  }),
   slice("database-page", "A database's page in the console", {
     folder: "replicated",
     files: ["database-page"],

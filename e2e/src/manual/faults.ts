@@ -1,0 +1,63 @@
+/** The faults that the manual shows on the example site. */
+import type { Page } from "@playwright/test";
+import { owner, servedBy, snapshot, waitForHealthyPair } from "../fleet.ts";
+import { pair, sh, witness } from "../machines/first-site.ts";
+import { lab, until } from "../system.ts";
+import { screenshot } from "./browser.ts";
+import { showOutputs } from "./outputs.ts";
+import { healthySite, onController } from "./site.ts";
+
+const waitForProblem = (code: string): Promise<unknown> =>
+  until(`the problem ${code}`, async () => {
+    const { problems } = await snapshot();
+    const found = problems.find((problem) => problem.code === code);
+    if (!found) throw new Error(problems.map((problem) => problem.code).join());
+    return found;
+  });
+
+const waitForState = (id: string, state: string): Promise<unknown> =>
+  until(`${id} to be ${state}`, async () => {
+    const service = (await snapshot()).services.find((one) => one.id === id);
+    if (service?.state !== state) throw new Error(`It is ${service?.state}: ${service?.reason}`);
+    return service;
+  });
+
+export async function loseWebHost(page: Page): Promise<void> {
+  await lab({ verb: "kill", node: "web-2" });
+  await until("web-1 to serve alone", () => servedBy(["web-1"]));
+  await waitForProblem("host-lost");
+  await screenshot(page, { path: "/", text: /web-2/, file: "docs/overview.png" });
+  await showOutputs("web-2-off", onController);
+  await lab({ verb: "heal", node: "web-2" });
+  await healthySite();
+}
+
+export async function losePrimary(): Promise<void> {
+  await lab({ verb: "kill", node: "db-1" });
+  await until("db-2 to take over", async () => ((await owner()) === "db-2" ? true : null));
+  await waitForState("data/sql", "degraded");
+  await showOutputs("primary-off", onController);
+  await lab({ verb: "heal", node: "db-1" });
+  await waitForHealthyPair();
+  await waitForState("data/sql", "up");
+  await showOutputs("primary-back", onController);
+  await healthySite();
+}
+
+/** The controller runs on the same machine, so only the witness's own services stop. */
+export async function loseWitness(): Promise<void> {
+  const units = "bulkhead-agent corosync-qnetd bulkhead-terms";
+  await sh(witness, `systemctl stop ${units}`);
+  await waitForProblem("not-protected");
+  await showOutputs("witness-off", onController);
+  await sh(witness, `systemctl start ${units}`);
+  await healthySite();
+}
+
+export async function loseBothNodes(): Promise<void> {
+  await Promise.all(pair.map((node) => lab({ verb: "kill", node })));
+  await waitForState("data/sql", "down");
+  await showOutputs("both-off", onController);
+  await Promise.all(pair.map((node) => lab({ verb: "heal", node })));
+  await healthySite();
+}

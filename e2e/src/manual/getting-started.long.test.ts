@@ -1,0 +1,19 @@
+/** Follows the getting-started pages on bare machines, and then runs the commands that the manual shows during faults. */
+import { it } from "vitest";
+import { inConsole } from "./browser.ts";
+import { loseBothNodes, losePrimary, loseWebHost, loseWitness } from "./faults.ts";
+import { showOutputs } from "./outputs.ts";
+import { deploySite, enrollMachines, healthySite, onController, useBareMachines } from "./site.ts";
+
+useBareMachines();
+
+it("install.md enrolls the machines", enrollMachines);
+it("first-site.md deploys the site", deploySite);
+it("production.md makes it ready", async () => {
+  await showOutputs("deployed", onController);
+  await healthySite();
+});
+it("a web host loses power", () => inConsole(loseWebHost));
+it("the primary loses power", losePrimary);
+it("the witness stops", loseWitness);
+it("both database nodes lose power", loseBothNodes);
