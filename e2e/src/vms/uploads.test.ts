@@ -89,7 +89,8 @@ describe("uploads on an NFS share", () => {
   it("serves the existing files and each new one from every host", async () => {
     await withFleetFile(pairFile, "apply", "--yes");
     await waitForHealthyPair(slowMs);
-    for (const vm of hosts) await vm.sh(`cd /\n${commands("chattr")}\n${block("/etc/fstab")}\nsync`);
+    const mount = [commands("chattr"), block("/etc/fstab"), block("mount-uploads")].join("\n");
+    for (const vm of hosts) await vm.sh(`cd /\n${mount}\nsync`);
     await web1.sh(block("cp -a"));
     await withFleetFile(pairFile + siteFile, "apply", "--yes");
     await expectServing(web1, web2);
