@@ -20,7 +20,7 @@ import { Wall } from "./wall.tsx";
 export function FleetMap({ fleet }: { fleet: FleetSnapshot }) {
   const frame = useRef<HTMLDivElement>(null);
   const breaches = toBreaches(fleet.violations);
-  const unassigned = fleet.nodes.filter((node) => node.role === null);
+  const unused = fleet.nodes.filter((node) => node.role === null);
   // Only one picture per tier fits on the first screen.
   const draw = (clusters: MapCluster[]) =>
     clusters.length > 1 ? <FoldedClusters clusters={clusters} /> : clusters.map(({ picture }) => picture);
@@ -47,10 +47,10 @@ export function FleetMap({ fleet }: { fleet: FleetSnapshot }) {
         </Tier>
         <BreachLines frame={frame} breaches={breaches} />
       </div>
-      {unassigned.length > 0 ? (
+      {unused.length > 0 ? (
         <p className="flex flex-wrap items-baseline gap-x-3 gap-y-1 text-dense text-muted">
-          Unassigned:
-          {unassigned.map((node) => (
+          Unused:
+          {unused.map((node) => (
             <Link
               key={node.name}
               href={nodePath(node.name)}

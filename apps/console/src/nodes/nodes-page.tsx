@@ -1,5 +1,5 @@
 /** The Machines page: all enrolled nodes with the actions to enroll and update them, or the page of one node. */
-import { machineState } from "@bulkhead/api/conditions";
+import { machineCounts, machineState } from "@bulkhead/api/conditions";
 import { groupBy } from "@bulkhead/core/fleet";
 import { count } from "@bulkhead/core/format";
 import { Notice } from "@bulkhead/ui/notice.tsx";
@@ -41,7 +41,7 @@ function NodeList() {
   const silent = fleet.nodes.filter(
     ({ name, online }) => !online && machineState(fleet, name).state === "unreachable",
   );
-  const states = groupBy(fleet.nodes, ({ name }) => machineState(fleet, name).word.toLowerCase());
+  const states = fleet.nodes.map(({ name }) => machineState(fleet, name));
   const open = () => goTo("/machines?enrol");
   const enrollButton = (
     <ActionButton needs="enrol" variant="primary" onClick={open}>
@@ -53,7 +53,7 @@ function NodeList() {
       title="Machines"
       state={
         <span className="text-muted">
-          {[...states].map(([word, { length }]) => `${count(length)} ${word}`).join(", ")}
+          {machineCounts(states)}
         </span>
       }
       actions={

@@ -2,12 +2,13 @@
 
 import { workerRole } from "@bulkhead/api/conditions";
 import { percent } from "@bulkhead/core/format";
+import { hasReplicaOn } from "@bulkhead/core/mscs";
 import { type Service } from "@bulkhead/core/services";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Section } from "@bulkhead/ui/page.tsx";
 import { ActionButton } from "../actions/action-button.tsx";
 import { ActionLink } from "../actions/action-link.tsx";
-import { logNameOf } from "../databases/database-model.ts";
+import { databaseOf, logNameOf } from "../databases/database-model.ts";
 import { NodeLink } from "../node-link.tsx";
 import { logsPath } from "../paths.ts";
 import { versionColumn } from "../releases/version-column.tsx";
@@ -22,11 +23,14 @@ export function Members({ fleet, service, onCommand }: ServiceProps) {
   const cluster = fleet.wlbs.find(({ name }) => name === service.cluster);
   const pair = fleet.mscs.find(({ name }) => name === service.cluster);
   const rule = cluster?.rules.find(({ name }) => name === service.name);
+  const group = pair?.view?.groups.find(({ name }) => name === service.name);
   const roleOf = (member: Member): string => {
     if (service.isWorker) return workerRole(member);
     const { share, health } = member;
+    if (group && share === 0 && hasReplicaOn(group, member.node)) return "Replica";
     if (share === 0) return health === "works" ? "Failover target" : "Takes no clients";
-    return rule ? `Gets ${percent(share, 1)} of clients` : "Owner";
+    if (rule) return `Gets ${percent(share, 1)} of clients`;
+    return databaseOf(pair, service.name) ? "Primary" : "Owner";
   };
   const commands = ({ node }: Member) => {
     const host = cluster?.hosts.find((each) => each.node === node);

@@ -53,7 +53,7 @@ export function Controllers() {
   };
   return (
     <>
-      <Section title="Controllers" note="If the active controller stops, a standby takes over.">
+      <Section title="Controllers" note="If the active controller stops, a standby controller takes over.">
         <ErrorNotice error={forget.error ?? list.error} />
         <DataTable
           label="Controllers"

@@ -44,7 +44,7 @@ const tokensOn = (server: ExternalServer) =>
 it("follows a failover, with one alert and one resolution, and stays away from the old primary", async () => {
   const { first, second, urlOf, start } = await setUp();
   await expect(start(urlOf(second))).rejects.toThrow(
-    /^1: No database server is writable: .* \(a read-only standby\)\. Promote/,
+    /^1: No database server is writable: .* \(a read-only replica\)\. Promote/,
   );
   const { rig, readiness, write } = await start(urlOf(first, second));
   const received = await addWebhook(rig);
@@ -52,7 +52,7 @@ it("follows a failover, with one alert and one resolution, and stays away from t
   onTestFinished(() => agent.disconnect());
 
   await first.control("stop");
-  const cause = /the database is read-only: .* \(connection refused\), .* \(a read-only standby\)/;
+  const cause = /the database is read-only: .* \(connection refused\), .* \(a read-only replica\)/;
   await soon(() => expect(received).toEqual([expect.stringMatching(cause)]));
   expect(await readiness()).toMatch(new RegExp(`^503 .*${cause.source}`));
   expect(await write("lost")).toMatchObject({ status: 503, message: expect.stringMatching(cause) });
@@ -81,7 +81,7 @@ it("names an unreachable database and one that returns as a standby", { tags: "l
   });
   first.write("standby.signal", "");
   await first.control("start");
-  await soon(async () => expect(await readiness()).toMatch(/^503 .*a read-only standby/));
+  await soon(async () => expect(await readiness()).toMatch(/^503 .*a read-only replica/));
   await first.control("promote");
   await soon(async () => expect(await readiness()).toMatch(/^200/));
   expect((await write("web-1")).status).toBe(200);

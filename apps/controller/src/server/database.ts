@@ -109,7 +109,7 @@ async function claimFor(
     onLost: ({ who }) =>
       onDatabaseLost({
         isTaken: true,
-        message: `Another controller has taken over (${who}). Restart this one to make it a standby.`,
+        message: `Another controller has taken over (${who}). Restart this one to make it a standby controller.`,
       }),
     onRetaken({ server, isNewServer }) {
       if (isNewServer) reconnect();
@@ -185,7 +185,7 @@ export function explainDatabaseError(error: unknown): unknown {
   if (error instanceof NoConnection) {
     const isReadOnly = faultOf(error).kind === "read-only";
     const fix = isReadOnly
-      ? "Promote a standby, or add the primary to the URL"
+      ? "Promote a replica, or add the primary to the URL"
       : (fixes[code] ?? "Check that PostgreSQL is running there, or correct the URL");
     return new StartupError(
       `${isReadOnly ? "No database server is writable" : "Cannot connect to the database"}: ${error.message}. ${fix} ${urlSources}.`,

@@ -1,5 +1,7 @@
 /** The one state of a machine, as every page and command shows it. It follows from the machine's part in its services. */
 import { formatList, groupBy, withPeriod } from "@bulkhead/core/fleet";
+import { count } from "@bulkhead/core/format";
+import { hasReplicaOn } from "@bulkhead/core/mscs";
 import type { ProblemCode } from "@bulkhead/core/problems";
 import {
   missedReportsMs,
@@ -21,7 +23,12 @@ const machineLabels = {
   unreachable: { role: "bad", word: "Unreachable" },
   maintenance: { role: "off", word: "In maintenance" },
   serving: { role: "ok", word: "Serving" },
-  standby: { role: "ok", word: "Standby" },
+  // A healthy machine without clients is named for the reason why it has none.
+  replica: { role: "ok", word: "Replica" },
+  ready: { role: "ok", word: "Ready to take over" },
+  witness: { role: "ok", word: "Witness" },
+  idle: { role: "ok", word: "Idle" },
+  unused: { role: "ok", word: "Unused" },
 } as const satisfies Record<string, Omit<Condition, "why">>;
 
 export interface MachineState extends Condition {
@@ -55,7 +62,7 @@ export function machineState(fleet: FleetSnapshot, name: string): MachineState {
   if (!node) return is("unreachable", `${name} is not enrolled.`);
   if (node.isUninstalled) return uninstalled(node);
   if (!node.online && node.cluster === null && !hasConnected(node))
-    return { ...is("standby", `${name} is enrolled, and its agent has not connected yet.`), ...setupLabel };
+    return { ...is("unused", `${name} is enrolled, and its agent has not connected yet.`), ...setupLabel };
   const parts = partsOf(fleet, name);
   const found =
     whileSetUp(fleet, node, parts) ??
@@ -94,7 +101,7 @@ function whileSetUp(
   // A witness has no parts.
   const isNew = online && cluster !== null && parts.every(({ service }) => service.isNew);
   const step = isNew ? setupStepOf(fleet.services, cluster) : undefined;
-  return step === undefined ? null : (diskFailure(fleet, name) ?? { ...is("standby", step), ...setupLabel });
+  return step === undefined ? null : (diskFailure(fleet, name) ?? { ...is("idle", step), ...setupLabel });
 }
 
 /** Null unless the state of the whole host decides. */
@@ -109,7 +116,7 @@ function asHost(fleet: FleetSnapshot, node: NodeSnapshot, parts: readonly Part[]
   // Its peers miss a dead host before its last report is too old.
   if (has(parts, "lost")) return host.status.state === "converging" ? is("failing", why) : silent(node.name);
   if (host.status.state === "converged" || host.status.state === "converging") return null;
-  return is(awaitsSwitch(cluster) ? "standby" : "maintenance", why);
+  return is(awaitsSwitch(cluster) ? "idle" : "maintenance", why);
 }
 
 /** Null unless the node's membership decides. */
@@ -163,13 +170,31 @@ function failure(fleet: FleetSnapshot, name: string, parts: readonly Part[]): Ma
   return owned ? is("failing", serviceSentence(owned.service)) : null;
 }
 
-function duty({ mscs }: FleetSnapshot, { name, role }: NodeSnapshot, parts: readonly Part[]): MachineState {
-  if (role === null) return is("standby", "Not in any cluster or pair.");
+function duty({ mscs }: FleetSnapshot, node: NodeSnapshot, parts: readonly Part[]): MachineState {
+  const { name, role, cluster } = node;
+  if (role === null) return is("unused", "Not in any cluster or pair.");
   if (role === "witness") {
     const missed = mscs.find(({ witness, view }) => witness?.node === name && view?.witnessVotes === false);
-    return missed ? is("failing", `${missed.name} does not get its vote.`) : is("standby", null);
+    return missed ? is("failing", `${missed.name} does not get its vote.`) : is("witness", null);
   }
   if (parts.some(({ share, service }) => share > 0 && service.state !== "off")) return is("serving", null);
   const waiting = parts.filter(({ health }) => health === "pending");
-  return is("standby", waiting.length > 0 ? `Not ready for ${idsOf(waiting)} yet.` : null);
+  const why = waiting.length > 0 ? `Not ready for ${idsOf(waiting)} yet.` : null;
+  const groups = mscs.find((pair) => pair.name === cluster)?.view?.groups ?? [];
+  if (groups.some((group) => hasReplicaOn(group, name))) return is("replica", why);
+  const isReady = why === null && parts.some(({ health, service }) => health === "works" && service.state !== "off");
+  return is(isReady ? "ready" : "idle", why);
+}
+
+/** The other words are adjectives, which have no plural. */
+const pluralWords: Partial<Record<MachineState["state"], string>> = { replica: "replicas", witness: "witnesses" };
+
+/** For example "4 serving, 2 replicas, 1 witness". */
+export function machineCounts(states: readonly MachineState[]): string {
+  return [...groupBy(states, ({ word }) => word.toLowerCase())]
+    .map(([word, same]) => {
+      const [, second] = same;
+      return `${count(same.length)} ${(second && pluralWords[second.state]) ?? word}`;
+    })
+    .join(", ");
 }

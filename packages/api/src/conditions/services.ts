@@ -32,7 +32,7 @@ export function serviceLabel({
 
 /** A host's part in a worker. */
 export function workerRole({ health, share }: ServiceNode): string {
-  if (health === "works") return share > 0 ? "Running" : "Standby";
+  if (health === "works") return share > 0 ? "Running" : "Ready to take over";
   return health === "silent" || health === "pending" ? "Unknown" : "Unavailable";
 }
 

@@ -83,7 +83,7 @@ const say = defineMessages({
   "standbys-unready": (standbys: ControllerReadiness["standbys"]) => ({
     message: withoutStandby,
     evidence: standbys.map(({ url, obstacle }) => `${url}: ${obstacle}`),
-    fix: "Repair the standby. See bulkhead controllers.",
+    fix: "Repair the standby controller. See bulkhead controllers.",
   }),
 });
 

@@ -60,7 +60,7 @@ export const say = defineMessages({
 
   // The return.
   "awaiting-return": (node: string) => `Waiting for ${node} to serve again.`,
-  "standby-later": (node: string) => `${node} is a standby again once it rejoins.`,
+  "standby-later": (node: string) => `${node} can take over again once it rejoins.`,
   "moving-back": () => "Moving its groups back.",
   "move-back-stuck": (node: string) => `The move back to ${node} did not finish.`,
 });

@@ -45,7 +45,7 @@ export const say = defineMessages({
     `Clients of ${formatList(ids)} fail for ${lengthText(lastMs, `at least ${duration(tokenMs)}`)}, and wait during the move back.`,
   affects: (ids: string[]) => `This affects ${formatList(ids)}.`,
   resets: (isUnfenced: boolean) =>
-    `${isUnfenced ? "The drill" : "Fencing"} resets a node, with everything else that runs on it. Its pair has no standby until it is back.`,
+    `${isUnfenced ? "The drill" : "Fencing"} resets a node, with everything else that runs on it. Its pair cannot fail over until the node is back.`,
   "wiring-unconfirmed": (pairs: string[]) =>
     `The fence devices of ${formatList(pairs)} cannot confirm which machine they switch. If their plugs or addresses are swapped, the drill resets the serving node, and clients fail until a node is back.`,
   "outage-counts": (ms: number) =>

@@ -71,7 +71,7 @@ function failoverText(incident: Incident, facts: IncidentFacts, longest: Downtim
     ({ code, key, endedAt }) => code === "not-protected" && endedAt === null && key.includes(` ${from} is `),
   );
   const verb = isWithoutStandby ? `now ${groups.length === 1 ? "runs" : "run"} on` : "failed over to";
-  const standby = isWithoutStandby ? ` No standby until ${from} is back.` : "";
+  const standby = isWithoutStandby ? ` No node can take over until ${from} is back.` : "";
   return `${from} failed. ${formatList(groups)} ${verb} ${to} (${duration(longest.totalMs)} interruption).${standby}`;
 }
 

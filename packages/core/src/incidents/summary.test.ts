@@ -90,7 +90,7 @@ it("describes a clean failover by its effect on clients", () => {
   const periods = [period("sql", "down", [1_000, 4_300])];
   expect(described([noStandby, outage("sql", 9_000)], { failovers, periods })).toMatchObject({
     title:
-      "db-1 failed. data/queue and data/sql now run on db-2 (3 s interruption). No standby until db-1 is back.",
+      "db-1 failed. data/queue and data/sql now run on db-2 (3 s interruption). No node can take over until db-1 is back.",
     impact: "data/sql was down for 3 s. data/queue was down for 3 s.",
     cause: "db-1 was lost and fenced by db-2.",
     actions: "Moved data/queue and data/sql from db-1 to db-2.",

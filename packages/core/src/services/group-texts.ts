@@ -61,7 +61,7 @@ export const say = defineMessages({
     return explain(`it is ${runningOn(seen)}, but ${failures}`, trialFix(pair, seen.name, resource));
   },
   "no-standby": (seen: GroupView, standby: NodeVerdict) =>
-    explain(`it is ${runningOn(seen)} with no standby, because ${nodeText(standby)}`),
+    explain(`it is ${runningOn(seen)} and cannot fail over, because ${nodeText(standby)}`),
   running: (seen: GroupView) => explain(runningOn(seen)),
   "long-transaction": () => explain("it is waiting for a long transaction before it stops"),
   restarting: () => explain("it is restarting"),

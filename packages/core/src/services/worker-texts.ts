@@ -38,7 +38,7 @@ export const say = defineMessages({
   },
   running: (facts: WorkerFacts, stopped: NodeVerdict[]) => explain(`${runningOn(facts)}${aside(stopped)}`),
   "last-host": (facts: WorkerFacts, stopped: NodeVerdict[]) =>
-    explain(`${runningOn(facts)}, without a standby${aside(stopped)}`),
+    explain(`${runningOn(facts)}, and no other host can take over${aside(stopped)}`),
   "hosts-out": (facts: WorkerFacts, out: NodeVerdict[]) =>
     explain(`${runningOn(facts)}${aside(out)}`, repairFix(facts, out)),
   "has-failed": (facts: WorkerFacts) => {

@@ -102,7 +102,7 @@ export const ruleFields = [
   {
     name: "forwardLocal",
     title: "Forward local clients",
-    help: "In single mode, a program on a standby host that connects to the virtual IP reaches the serving host. If off, it reaches its own host.",
+    help: "In single mode, a program that connects to the virtual IP from another host of the cluster reaches the serving host. If off, it reaches its own host.",
     kind: "flag",
     ...defaultsTo(false),
     later: "forwarding of local clients",

@@ -52,9 +52,9 @@ interface ServerState {
 /** For each value of `target_session_attrs`, returns why a server does not qualify, or null if it does. */
 const roleChecks: Record<string, (state: ServerState) => string | null> = {
   "read-write": ({ isStandby, isReadOnly }) =>
-    isStandby ? "a read-only standby" : isReadOnly ? "read-only" : null,
+    isStandby ? "a read-only replica" : isReadOnly ? "read-only" : null,
   "read-only": ({ isReadOnly }) => (isReadOnly ? null : "not read-only"),
-  primary: ({ isStandby }) => (isStandby ? "a read-only standby" : null),
+  primary: ({ isStandby }) => (isStandby ? "a read-only replica" : null),
   standby: ({ isStandby }) => (isStandby ? null : "not a standby"),
 };
 

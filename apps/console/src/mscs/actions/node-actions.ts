@@ -87,7 +87,7 @@ export function nodeAction(cluster: MscsCluster, command: NodeCommand): PairActi
 function nodeEffects(cluster: MscsCluster, { verb, node, mode }: NodeCommand): Effect[] {
   const peer = peerOf(cluster, node);
   const groups = ownedGroups(cluster, node);
-  const noStandby = `Until then, no node can take over from ${peer}.`;
+  const noTakeover = `Until then, no node can take over from ${peer}.`;
   const moving = (end: string): Effect[] =>
     groups.length === 0
       ? []
@@ -105,7 +105,7 @@ function nodeEffects(cluster: MscsCluster, { verb, node, mode }: NodeCommand): E
               ? `${serviceList(cluster.name, groups)} ${groups.length === 1 ? "stays" : "stay"} on ${node}.`
               : `${node} is not running any groups.`,
           ),
-          harmless(`No groups can move or fail over to ${node} until it is resumed. ${noStandby}`),
+          harmless(`No groups can move or fail over to ${node} until it is resumed. ${noTakeover}`),
         ];
       if (!isPeerUp(cluster, node) && groups.length > 0)
         return [
@@ -116,7 +116,7 @@ function nodeEffects(cluster: MscsCluster, { verb, node, mode }: NodeCommand): E
         ];
       return [
         ...moving(". Clients that connect directly must reconnect."),
-        harmless(`No groups can run on ${node} until it is resumed. ${noStandby}`),
+        harmless(`No groups can run on ${node} until it is resumed. ${noTakeover}`),
       ];
     case "resume":
       return [harmless(`Groups can move and fail over to ${node} again.`)];
@@ -136,14 +136,14 @@ function nodeEffects(cluster: MscsCluster, { verb, node, mode }: NodeCommand): E
           `If ${node} is still running, both nodes will write to the same disks and destroy the data. Verify on the machine itself that the power is off.`,
         ),
         ...(cluster.view && lacksQuorum(cluster.view) ? [disruptive(forcedQuorumText(peer, node))] : []),
-        harmless(`${peer} starts the groups from ${node}. There is no standby until ${node} is back.`),
+        harmless(`${peer} starts the groups from ${node}. No node can take over until ${node} is back.`),
       ];
     case "rebuild":
       return [
         disruptive(
           `Pacemaker and Corosync on ${node} are stopped, reconfigured from ${peer}, and restarted.`,
         ),
-        harmless(`Groups on ${peer} keep running. ${noStandby}`),
+        harmless(`Groups on ${peer} keep running. ${noTakeover}`),
       ];
   }
 }

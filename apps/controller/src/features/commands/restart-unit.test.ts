@@ -81,8 +81,8 @@ it("adds the unit once the agents support it", async () => {
   expect(await states("web-1", "db-1", "db-2", "witness-1")).toEqual([
     "Serving",
     "Serving",
-    "Standby",
-    "Standby",
+    "Ready to take over",
+    "Witness",
   ]);
   expect(await screen("show", "web")).toMatch(/web-1 +serving/);
 });
@@ -190,7 +190,7 @@ it("reports a lost database node once, with the outage of its group", async () =
   view.groups = view.groups.map((group) => ({ ...group, state: "unknown" }));
   story.agent("db-2").status = status;
   await eventually(async () => expect((await story.snapshot()).services.at(-1)?.state).toBe("down"));
-  expect(await screen("show", "data")).toMatch(/^data: db-1 unreachable, db-2 standby/);
+  expect(await screen("show", "data")).toMatch(/^data: db-1 unreachable, db-2 ready to take over/);
   expect((await causes()).map(({ root }) => root.code)).toEqual(["node-unclean"]);
 });
 

@@ -96,7 +96,7 @@ describe("the end of a node and of the controller", () => {
     };
     await eventually(async () => expect(await shown()).toEqual(["Setting up", "note node-not-connected"]));
     spare.connect();
-    await eventually(async () => expect(await shown()).toEqual(["Standby"]));
+    await eventually(async () => expect(await shown()).toEqual(["Unused"]));
     await spare.disconnect();
     await eventually(async () => expect(await shown()).toEqual(["Unreachable", "warn node-not-reporting"]));
     spare.isUninstalled = true;
@@ -105,7 +105,7 @@ describe("the end of a node and of the controller", () => {
     await spare.disconnect();
     spare.isUninstalled = false;
     spare.connect();
-    await eventually(async () => expect(await shown()).toEqual(["Standby"]));
+    await eventually(async () => expect(await shown()).toEqual(["Unused"]));
     await spare.disconnect();
     await eventually(async () => expect(await shown()).toEqual(["Unreachable", "warn node-not-reporting"]));
     await story.rig.mutate("nodes.revoke", { name: "spare-1" });

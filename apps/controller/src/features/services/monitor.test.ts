@@ -257,7 +257,7 @@ describe("a group", () => {
     ],
     [
       "degraded",
-      "it is running on db-2 with no standby, because db-1 is paused",
+      "it is running on db-2 and cannot fail over, because db-1 is paused",
       { ...db1("paused"), ...group("online", { owner: "db-2" }) },
     ],
     ["down", "ip failed", group("failed")],

@@ -59,7 +59,7 @@ export class Standby {
 
   constructor(options: StandbyOptions) {
     this.#options = options;
-    this.#whyApart = `${options.taken.holderText} and does not accept standbys. Update it first, or give this controller its own database.`;
+    this.#whyApart = `${options.taken.holderText} and does not accept standby controllers. Update it first, or give this controller its own database.`;
   }
 
   /** Resolves with the database once it is claimed, or with null after `stop`. Rejects if the standby cannot join at startup. */

@@ -51,12 +51,12 @@ const noTakeover = ({ policy, group, node }: Standby, why: string): string =>
 
 const say = defineMessages({
   "node-evicted": (node: string) => ({
-    cause: `${node} is not a member of the pair (evicted or not yet joined), so there is no standby`,
+    cause: `${node} is not a member of the pair (evicted or not yet joined), so no node can take over`,
     fix: "Rebuild it, or remove it from the fleet file",
   }),
   "node-paused": (node: string) => `${node} is paused: it cannot take over groups until you resume it`,
   "node-down": (node: string, state: string) =>
-    `${node} is ${state === "unclean" ? "lost" : state}: there is no standby until it is back`,
+    `${node} is ${state === "unclean" ? "lost" : state}: no node can take over until it is back`,
   unready: (standby: Standby, obstacle: FoundObstacle["text"]) => {
     const { cause, ...fix } = render(obstacle);
     return { cause: noTakeover(standby, cause), ...fix };

@@ -42,7 +42,7 @@ const say = defineMessages({
     cure: `Repair the network between ${survivor} and ${node}.`,
   }),
   "leaves-pair": (context: ConsequenceContext) =>
-    `${context.order.object.name} leaves the pair. ${peerName(context)} then runs alone, with no standby if it fails.`,
+    `${context.order.object.name} leaves the pair. ${peerName(context)} then runs alone, and no node can take over if it fails.`,
   "rejoins-pair": (context: ConsequenceContext) =>
     `Pacemaker and Corosync on ${context.order.object.name} are stopped and set up again. Until it has rejoined, ${peerName(context)} runs alone.`,
   "takeover-unfenced": (context: ConsequenceContext) => {

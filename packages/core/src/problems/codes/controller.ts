@@ -16,8 +16,8 @@ export const controllerCodes = {
   "database-read-only": {
     title: "The database is read-only",
     ...cannotSave,
-    causes: "The controller is connected to a standby, or the primary was made read-only.",
-    fix: "Promote a standby, or make the primary writable again.",
+    causes: "The controller is connected to a replica, or the primary was made read-only.",
+    fix: "Promote a replica, or make the primary writable again.",
   },
   "database-disk-full": {
     title: "The database's disk is full",

@@ -59,7 +59,7 @@ export const pairCodes = {
   "quorum-forced": {
     title: "Quorum is forced",
     severity: "warn",
-    impact: "Services run on one node without a standby.",
+    impact: "Services run on one node, and cannot fail over.",
     causes: "An admin confirmed that the other node is powered off.",
     fix: "Start the witness and the other node, or restore their network.",
     sideEffectOf: "links",
@@ -95,15 +95,15 @@ export const pairCodes = {
     impact:
       "The next failure may stop the services, or leave a group running on both nodes. This is only a warning if a node or the witness is down.",
     causes:
-      "A node is down, the witness is missing or not voting, fencing is missing or broken, or the standby node cannot start a group.",
+      "A node is down, the witness is missing or not voting, fencing is missing or broken, or the other node cannot start a group.",
     fix: "The message names what is missing. `bulkhead mscs show PAIR` lists all reasons.",
     sideEffectOf: "links",
   },
   "standby-not-ready": {
-    title: "The standby cannot take over a group",
+    title: "The other node cannot take over a group",
     severity: "warn",
     impact:
-      "The service is running, but a failure of its node stops it. This is an error if the standby cannot recover without an admin.",
+      "The service is running, but a failure of its node stops it. This is an error if the other node cannot recover without an admin.",
     causes:
       "Its replica is missing, behind or still being copied, its instance of a resource that runs on both nodes is down, or it reaches no gateway.",
     fix: "The message names the cause. A replica that is catching up needs only time.",

@@ -230,11 +230,11 @@ export const riskCodes = {
     incident: "never",
   },
   "single-controller": {
-    title: "The controller has no working standby",
+    title: "There is no working standby controller",
     severity: "note",
     impact: "None. While the controller is down, nodes still fail over, but nobody is notified.",
     causes: "Only one controller runs.",
-    fix: "Add a standby, or monitor `/readyz` from another machine.",
+    fix: "Add a standby controller, or monitor `/readyz` from another machine.",
     incident: "never",
   },
   "not-checked": {

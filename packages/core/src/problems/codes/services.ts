@@ -22,7 +22,7 @@ export const serviceCodes = {
     severity: "warn",
     impact: "None now. All clients are served.",
     causes:
-      "A standby host has no server or cannot join the cluster, a group's new resource has failed, or a worker has failed on a host.",
+      "A host without clients has no server or cannot join the cluster, a group's new resource has failed, or a worker has failed on a host.",
     fix: "Repair the host or resource that the message names.",
     incident: "delayed",
   },

@@ -54,7 +54,7 @@ export const controllerTexts = {
           "Check that PostgreSQL is running and accepts connections from the controller.",
         ),
   "database-read-only": ({ detail }: Fault) =>
-    cannotSave("the database is read-only", detail, "Promote a standby, or make the primary writable again."),
+    cannotSave("the database is read-only", detail, "Promote a replica, or make the primary writable again."),
   "database-disk-full": ({ detail }: Fault) =>
     cannotSave("the database's disk is full", detail, "Free some space on that disk."),
   "data-disk-full": ({ dataDir }: { dataDir: string }) =>

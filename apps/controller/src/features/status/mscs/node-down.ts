@@ -1,4 +1,4 @@
-/** Describes a pair that has lost a node: what happened to its groups, and that no standby is left. */
+/** Describes a pair that has lost a node: what happened to its groups, and that no node is left to take over. */
 import { formatList } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
 import type { ClusterView, FailoverRecord } from "@bulkhead/core/mscs";
@@ -11,7 +11,7 @@ interface Facts {
   services: readonly Service[];
 }
 
-/** For example "db-1 failed. data/sql and data/queue now run on db-2 (3 s interruption). No standby until db-1 is back." */
+/** For example "db-1 failed. data/sql and data/queue now run on db-2 (3 s interruption). No node can take over until db-1 is back." */
 export function nodeDownText(node: string, { view, failovers, services }: Facts): string {
   const survivor = view.nodes.find(({ name }) => name !== node)?.name;
   const running = services.filter(({ state }) => state === "up" || state === "degraded");
@@ -23,7 +23,7 @@ export function nodeDownText(node: string, { view, failovers, services }: Facts)
     const isCurrent = isTakeover && outage !== undefined && outage.endedAt >= service.since;
     return isCurrent ? [{ id: service.id, outageMs: outage.endedAt - outage.startedAt }] : [];
   });
-  const last = `No standby until ${node} is back.`;
+  const last = `No node can take over until ${node} is back.`;
   const subject = (list: readonly { id: string }[], adverb: string): string =>
     `${formatList(list.map(({ id }) => id))} ${adverb} ${list.length === 1 ? "runs" : "run"} on ${survivor}`;
   if (moved.length > 0) {

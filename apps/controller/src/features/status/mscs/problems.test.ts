@@ -141,7 +141,7 @@ describe("why", () => {
     const order = [
       "data/sql is down: ip failed (monitor timed out).",
       "db-2 is lost: it must be fenced",
-      "there is no standby",
+      "no node can take over",
       "db-1 is paused",
     ].map((text) => why.indexOf(text));
     expect(order).not.toContain(-1);
@@ -221,7 +221,7 @@ describe("why", () => {
     const { causes, protection } = look();
     expect(protection.warnings).toEqual([expect.stringContaining("Only one network")]);
     expect(causes.map(({ text }) => text)).toEqual([
-      "db-2 is down. data/sql still runs on db-1. No standby until db-2 is back.",
+      "db-2 is down. data/sql still runs on db-1. No node can take over until db-2 is back.",
     ]);
   });
 
@@ -312,7 +312,7 @@ it("a clean failover is one warning that says where the groups run, and how long
   clock.turn(1_000);
   reportFromSurvivor({ nodes: nodes("down"), groups: [sampleGroupView({ owner: "db-2" })] });
   expect(look().problems.map(({ severity, message }) => `${severity}: ${message}`)).toEqual([
-    "warn: db-1 failed. data/sql now runs on db-2 (3 s interruption). No standby until db-1 is back.",
+    "warn: db-1 failed. data/sql now runs on db-2 (3 s interruption). No node can take over until db-1 is back.",
   ]);
 });
 
