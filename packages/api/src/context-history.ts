@@ -22,6 +22,8 @@ export interface ServiceAvailability {
   month: Availability;
   /** The worst state in each of 48 equal parts of the time that `day` covers, oldest first. */
   strip: ServiceState[];
+  /** The worst state in each half hour of the last 24 hours, oldest first. Null before the service first worked. */
+  halfHours: (ServiceState | null)[];
 }
 
 /** The range is the requested one, without the future, what has expired, and the time before the service first worked. */

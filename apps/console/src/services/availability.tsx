@@ -14,6 +14,9 @@ const stripClasses = {
   unknown: "hatched-dense h-full",
 };
 
+/** A shorter gap has no room for its label. */
+const labeledMarksMin = 16;
+
 export function AvailabilityCell({
   past,
   range,
@@ -24,18 +27,38 @@ export function AvailabilityCell({
   if (!past) return "–";
   return (
     <>
-      {range === "day" ? (
-        <span aria-hidden className="mb-1 flex h-4 min-w-32 items-end gap-px">
-          {[...past.strip.entries()].map(([part, state]) => (
-            <span key={part} className={clsx("flex-1", stripClasses[state])} />
-          ))}
-        </span>
-      ) : null}
+      {range === "day" ? <DayStrip halfHours={past.halfHours} /> : null}
       <span className="block text-[12px] leading-4">
         {availabilityText(past[range])}{" "}
         <span className="text-muted">{breakdown(past[range], historyRanges[range])}</span>
       </span>
     </>
+  );
+}
+
+/** One mark for each half hour, so that the same time is in the same place in every row. */
+function DayStrip({ halfHours }: Pick<ServiceAvailability, "halfHours">) {
+  const missing = halfHours.filter((state) => state === null).length;
+  return (
+    <span
+      aria-hidden
+      data-strip
+      className="mb-1 grid h-4 min-w-36 items-end gap-x-px"
+      style={{ gridTemplateColumns: `repeat(${halfHours.length}, minmax(0, 1fr))` }}
+    >
+      {missing > 0 ? (
+        <span
+          title="No data: the history begins when the service first works"
+          className="h-full overflow-hidden border-b border-dashed border-faint text-center text-[11px] leading-[14px] text-muted"
+          style={{ gridColumn: `span ${missing}` }}
+        >
+          {missing >= labeledMarksMin ? "no data" : null}
+        </span>
+      ) : null}
+      {[...halfHours.entries()].map(([part, state]) =>
+        state === null ? null : <span key={part} className={stripClasses[state]} />,
+      )}
+    </span>
   );
 }
 

@@ -31,6 +31,7 @@ export function StateTimeline({
   markers: readonly HistoryMarker[];
 }) {
   const { from, to, periods, outages } = history;
+  const missingMs = (periods[0]?.from ?? to) - from;
   const percent = (ms: number) => `${(Math.max(0, ms) / Math.max(1, to - from)) * 100}%`;
   return (
     <div
@@ -55,6 +56,15 @@ export function StateTimeline({
         aria-label={`State over time: ${plural(outages.length, "outage")}`}
         className="relative isolate h-8 bg-sunken"
       >
+        {missingMs > 0 ? (
+          <span
+            title="No data: the history begins when the service first works"
+            className="absolute inset-y-0 grid place-items-center overflow-hidden border-b border-dashed border-faint"
+            style={{ width: percent(missingMs) }}
+          >
+            {missingMs > (to - from) / 4 ? "no data" : null}
+          </span>
+        ) : null}
         {periods.map((period) => (
           <span
             key={period.from}

@@ -3,4 +3,4 @@ export * from "./availability.ts";
 export * from "./interruptions.ts";
 export * from "./periods.ts";
 export * from "./samples.ts";
-export { stripOf } from "./strip.ts";
+export { alignedStripOf, stripOf } from "./strip.ts";

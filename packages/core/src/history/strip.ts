@@ -16,3 +16,18 @@ export function stripOf(periods: readonly StatePeriod[], { from, to }: TimeRange
       "unknown",
   );
 }
+
+/** Like `stripOf`, but null for the parts before `startedAt`, so that the strips of old and new services share one time axis. */
+export function alignedStripOf(
+  periods: readonly StatePeriod[],
+  range: TimeRange,
+  startedAt: number,
+): (ServiceState | null)[] {
+  const partMs = (range.to - range.from) / parts;
+  const counted = periods
+    .filter(({ to }) => to > Math.max(startedAt, range.from))
+    .map((period) => (period.from < startedAt ? { ...period, from: startedAt } : period));
+  return stripOf(counted, range).map((state, part) =>
+    range.from + partMs * (part + 1) <= startedAt ? null : state,
+  );
+}

@@ -111,6 +111,7 @@ it("stores connections, share, usage and lag per machine, and marks the deployme
   });
   expect((await rig.query<object[]>("history.markers", lastHour)).data[0]).toMatchObject({
     kind: "deployment",
+    text: expect.stringMatching(/^\S.* started deployment \w+\.$/),
   });
 });
 
@@ -140,6 +141,10 @@ it("keeps an outage that the database could not store at the time, and a restart
   const { data } = await rig.query<ServiceAvailability[]>("history.availability");
   const { upMs, downMs } = after.availability;
   expect(data[0]).toMatchObject({ service: "web/http", day: { upMs, downMs }, month: { upMs, downMs } });
+  // The service is minutes old, so it has no data for most of the day.
+  expect(data[0]?.halfHours).toHaveLength(48);
+  expect(data[0]?.halfHours.slice(0, 44)).toEqual(Array(44).fill(null));
+  expect(data[0]?.halfHours).toContain("down");
 
   const { out } = await commandLine(story)([
     "availability",

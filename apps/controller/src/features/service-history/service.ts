@@ -10,7 +10,9 @@ import type {
   ServiceQuery,
 } from "@bulkhead/api";
 import { compareNames, endpointText, getOwn, isSameName, outputText } from "@bulkhead/core/fleet";
+import { shortHash } from "@bulkhead/core/format";
 import {
+  alignedStripOf,
   availabilityOf,
   chartStepMs,
   historyRanges,
@@ -70,6 +72,7 @@ export function historyService(options: HistoryServiceOptions): HistoryContext {
             day: availabilityOf(own.periods, last(historyRanges.day)),
             month: availabilityOf(own.periods, last(historyRanges.month)),
             strip: stripOf(own.periods, last(historyRanges.day)),
+            halfHours: alignedStripOf(own.periods, { from: to - historyRanges.day, to }, own.workedAt),
           });
         }
       }
@@ -212,7 +215,7 @@ async function readMarkers(
       kind: "deployment" as const,
       id,
       at,
-      text: `Started by ${by}`,
+      text: `${by} started deployment ${shortHash(id)}.`,
     })),
     ...incidents.map((incident) => ({
       kind: "incident" as const,
