@@ -2,6 +2,7 @@
 import type { FleetSnapshot } from "@bulkhead/api";
 import { placeCondition } from "@bulkhead/api/conditions";
 import { count, plural, rate } from "@bulkhead/core/format";
+import { Tooltip } from "@bulkhead/ui/tooltip.tsx";
 import { clsx } from "clsx";
 import { type ReactNode, useRef } from "react";
 import { useHasPermission, useMe } from "../auth/role.ts";
@@ -14,11 +15,13 @@ import { openConnections, packetsPerS, sumKnown } from "../wlbs/hosts/totals.ts"
 import { BreachLines } from "./breach-lines.tsx";
 import { FoldedClusters, type MapCluster } from "./folded-clusters.tsx";
 import { PairCapsule } from "./pair-capsule.tsx";
+import { useFirstVisit } from "./use-first-visit.ts";
 import { VipBlock } from "./vip-block.tsx";
 import { Wall } from "./wall.tsx";
 
 export function FleetMap({ fleet }: { fleet: FleetSnapshot }) {
   const frame = useRef<HTMLDivElement>(null);
+  const isFirstVisit = useFirstVisit();
   const breaches = toBreaches(fleet.violations);
   const unused = fleet.nodes.filter((node) => node.role === null);
   // Only one picture per tier fits on the first screen.
@@ -31,16 +34,18 @@ export function FleetMap({ fleet }: { fleet: FleetSnapshot }) {
         <Tier
           tier="front"
           title="Front tier"
-          note="WLBS: every host sees every packet and accepts only its own clients"
+          note="WLBS: the hosts of a cluster share its virtual IPs and divide the clients."
+ isFirstVisit={isFirstVisit}
         >
           {fleet.wlbs.length === 0 ? <EmptyTier of="WLBS cluster" form={clusterFormPath(null)} /> : null}
           {draw(frontClusters(fleet))}
         </Tier>
-        <Wall breaches={breaches} />
+        <Wall breaches={breaches} isFirstVisit={isFirstVisit} />
         <Tier
           tier="back"
           title="Back tier"
-          note="MSCS: each group runs on one node of a pair and fails over to the other"
+          note="MSCS: each group runs on one node of a pair and fails over to the other."
+ isFirstVisit={isFirstVisit}
         >
           {fleet.mscs.length === 0 ? <EmptyTier of="MSCS pair" form={pairFormPath(null)} /> : null}
           {draw(backClusters(fleet))}
@@ -94,11 +99,13 @@ function Tier({
   tier,
   title,
   note,
+  isFirstVisit,
   children,
 }: {
   tier: "front" | "back";
   title: string;
   note: string;
+  isFirstVisit: boolean;
   children: ReactNode;
 }) {
   return (
@@ -111,9 +118,9 @@ function Tier({
           : "rounded-b-xl border-t-0 border-back-line bg-back-soft",
       )}
     >
-      <header className="mb-3 flex flex-wrap items-baseline gap-x-3">
+      <header className="relative mb-3 flex flex-wrap items-baseline gap-x-2">
         <h2 className={clsx("font-semibold", tier === "front" ? "text-front" : "text-back")}>{title}</h2>
-        <p className="text-[12px] text-muted">{note}</p>
+        {isFirstVisit ? <p className="text-[12px] text-muted">{note}</p> : <Tooltip label={`About the ${title.toLowerCase()}`}>{note}</Tooltip>}
       </header>
       <div className="grid grid-cols-1 gap-4">{children}</div>
     </section>
