@@ -88,7 +88,7 @@ test("the history lists the move and its steps", inLab, async () => {
   await open("history");
   const table = page.getByRole("table", { name: "Failovers of data" });
   const row = table.getByRole("row").filter({ hasText: "sql" }).filter({ hasText: "Move" }).first();
-  await expect(row).toContainText("Online");
+  await expect(row).toContainText(/data\/sql moved from db-[12] to db-[12]\..*Online/);
   await row.getByRole("button", { name: /Show steps/ }).click();
   await expect(page.getByRole("article", { name: "Failover of data/sql" })).toContainText(
     /down for [0-9.]+ s/,

@@ -147,13 +147,13 @@ test("the database's node loses power, and the outage is as long as a client's",
   const killedAt = Date.now();
   await lab({ verb: "kill", node });
   await waitForState("data/sql", ({ lastOutage }) => (lastOutage?.endedAt ?? 0) > killedAt);
-  // Fencing reboots the node, so the state without a standby is too brief to compare.
+  // Fencing reboots the node, so the state with only one node is too brief to compare.
   await allUp();
   await expectState("data/sql", "up", null);
   const { from, to } = await expectOutage("data/sql", "data");
   await page.goto("/services/mscs?cluster=data&view=history");
   const failovers = page.getByRole("table", { name: "Failovers of data" });
-  await expect(cellsOf(failovers, /sql/).nth(4)).toHaveText(duration(to - from));
+  await expect(cellsOf(failovers, /sql/).nth(3)).toHaveText(duration(to - from));
   const { stdout } = await bulkhead("mscs", "history", "data", "--group", "sql");
   expect(stdout.split("\n")[1]).toContain(` ${duration(to - from)} `);
 

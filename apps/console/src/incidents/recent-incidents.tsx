@@ -1,13 +1,13 @@
 /** Summarizes recently resolved incidents, so overnight trouble is noticed even if all is healthy now. */
 
 import { plural } from "@bulkhead/core/format";
-import { placeText } from "@bulkhead/core/incidents";
-import { useNow } from "@bulkhead/ui/time-ago.tsx";
+import { titleOf } from "@bulkhead/core/incidents";
+import { TimeAgo, useNow } from "@bulkhead/ui/time-ago.tsx";
 import { useQuery } from "@tanstack/react-query";
 import { useTRPC } from "../api/trpc.ts";
 import { incidentsPath } from "../paths.ts";
 import { TextLink } from "../text-link.tsx";
-import { fromLast24Hours, spanText } from "./incident-text.ts";
+import { fromLast24Hours } from "./incident-text.ts";
 
 const limit = 100;
 const refreshMs = 5_000;
@@ -21,8 +21,8 @@ export function RecentIncidents() {
   if (!last) return null;
   return (
     <p className="text-dense text-muted">
-      {plural(past.length, "incident")} resolved in the last 24 hours. Latest: {placeText(last)},{" "}
-      {spanText(last, now)}. <TextLink href={incidentsPath}>View incidents</TextLink>
+      {plural(past.length, "incident")} resolved in the last 24 hours. The latest ended <TimeAgo at={last.endedAt} />:{" "}
+      {titleOf(last)} <TextLink href={incidentsPath}>View incidents</TextLink>
     </p>
   );
 }

@@ -3,6 +3,8 @@ import type { HistoryMarker } from "@bulkhead/api";
 import { stateLabels } from "@bulkhead/api/conditions";
 import { count, duration, instant } from "@bulkhead/core/format";
 import type { StatePeriod } from "@bulkhead/core/history";
+import { periodSentence } from "@bulkhead/core/incidents";
+import type { Service } from "@bulkhead/core/services";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Section } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
@@ -16,7 +18,7 @@ type Row = StatePeriod | HistoryMarker;
 
 const startOf = (row: Row): number => ("kind" in row ? row.at : row.from);
 
-const columns: Column<Row>[] = [
+const columnsFor = (sentenceOf: (row: Row) => string): Column<Row>[] => [
   {
     header: "Time",
     className: "whitespace-nowrap",
@@ -24,7 +26,7 @@ const columns: Column<Row>[] = [
     cell: (row) => <span title={instant(startOf(row))}>{exactTimeText(startOf(row))}</span>,
   },
   {
-    header: "Event",
+    header: "Type",
     value: (row) => ("kind" in row ? markerLabel(row) : stateLabels[row.state].word),
     cell: (row) =>
       "kind" in row ? (
@@ -43,11 +45,19 @@ const columns: Column<Row>[] = [
     value: (row) => ("kind" in row ? null : (row.to - row.from) / 1000),
     cell: (row) => ("kind" in row ? "" : duration(row.to - row.from)),
   },
-  { header: "Details", className: "min-w-64", value: (row) => ("kind" in row ? row.text : row.reason) },
+  { header: "Event", className: "w-full min-w-64", isSentence: true, value: sentenceOf },
 ];
 
-export function EventTable(props: { periods: readonly StatePeriod[]; markers: readonly HistoryMarker[] }) {
-  const rows = [...props.periods.filter(({ state }) => state !== "up"), ...props.markers].sort(
+interface EventTableProps {
+  service: Service;
+  periods: readonly StatePeriod[];
+  markers: readonly HistoryMarker[];
+}
+
+export function EventTable({ service, periods, markers }: EventTableProps) {
+  const sentenceOf = (row: Row): string =>
+    "kind" in row ? row.text : periodSentence(service.id, row, row === periods.at(-1) && row.state === service.state);
+  const rows = [...periods.filter(({ state }) => state !== "up"), ...markers].sort(
     (a, b) => startOf(b) - startOf(a),
   );
   return (
@@ -57,7 +67,7 @@ export function EventTable(props: { periods: readonly StatePeriod[]; markers: re
     >
       <DataTable
         label="Events"
-        columns={columns}
+        columns={columnsFor(sentenceOf)}
         rows={rows.slice(0, rowsMax)}
         rowKey={(row) => ("kind" in row ? `${row.kind} ${row.id}` : `${row.from}`)}
         empty="No outages, deployments or incidents in this period."

@@ -156,7 +156,7 @@ function History({ fleet, service }: { fleet: FleetSnapshot; service: Service })
         <DatabaseCharts service={service} now={fleet.at} markers={markerTimes} />
       ) : null}
       <UsageCharts name={service.id} metrics={["lagBytes", "disk", "cpu"]} now={fleet.at} />
-      <EventTable periods={states.periods} markers={markers} />
+      <EventTable service={service} periods={states.periods} markers={markers} />
     </>
   );
 }

@@ -13,3 +13,12 @@ test.each([
 ] as const)("%s, %s, is a sentence", (...[action, outcome, kind, text]) => {
   expect(eventText({ at: 0, actor, action, outcome, object: { kind, name: "x" }, detail })).toBe(text);
 });
+
+test.each([
+  ["patch.pause", { title: "Patch web" }, 'Ada paused job "Patch web".'],
+  ["patch.pause", {}, "Ada paused job x."],
+  ["release.undo", { title: "Release v2 to web" }, 'Bulkhead began to undo release "Release v2 to web".'],
+])("%s names a job by its title, if it has one", (action, detail, text) => {
+  const object = { kind: "job", name: "x" } as const;
+  expect(eventText({ at: 0, actor, action, outcome: "done", object, detail })).toBe(text);
+});

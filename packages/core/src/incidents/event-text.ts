@@ -5,6 +5,7 @@ import { shortHash } from "../format/format.ts";
 import { mscsVerbs, pairCommandSpec } from "../mscs/commands/table.ts";
 import type { WlbsActionVerb } from "../wlbs/index.ts";
 import { parseRuleTarget } from "../wlbs/query/target.ts";
+import { failoverClause } from "./history-text.ts";
 
 /** The infinitive and the past tense. `%` marks the object; without it, the object comes last, unless the phrase ends in a period. */
 type Phrase = readonly [todo: string, done: string];
@@ -130,7 +131,7 @@ const reports = new Map<string, (event: AuditEvent, name: string) => string | nu
         ? `${name} is serving clients`
         : `${name} is ${state}${aside(event, "cause")}`;
     },
-    "release.undo": (event) => `Undoing "${textOf(event, "title")}"`,
+    "release.undo": (_, name) => `Bulkhead began to undo release ${name}`,
     "patch.machine": (event, name) => `Work on ${name} ended: ${textOf(event, "message").replace(/\.$/, "")}`,
     "drill.step": (event, name) =>
       `The drill on ${name} ended: ${textOf(event, "message").replace(/\.$/, "")}`,
@@ -171,10 +172,18 @@ const reports = new Map<string, (event: AuditEvent, name: string) => string | nu
 
 /** Accepts any event, including those of other versions, and never throws. */
 export function eventText(event: AuditEvent): string {
-  const cluster = ["group", "port-rule"].includes(event.object.kind) ? textOf(event, "cluster") : "";
-  const name = `${cluster && `${cluster}/`}${shortenIds(event.object.name).replace(/…$/, "")}`;
+  const name = objectName(event);
   const text = reports.get(event.action)?.(event, name) ?? commandText(event, name);
   return /[.?]$/.test(text) ? text : `${text}.`;
+}
+
+/** The name by which people know the event's object: a service has its cluster's prefix, and a job has a title. */
+function objectName(event: AuditEvent): string {
+  const { kind, name } = event.object;
+  const title = kind === "job" ? textOf(event, "title") : "";
+  if (title) return `"${title}"`;
+  const cluster = ["group", "port-rule"].includes(kind) ? textOf(event, "cluster") : "";
+  return `${cluster && `${cluster}/`}${shortenIds(name).replace(/…$/, "")}`;
 }
 
 function commandText(event: AuditEvent, name: string): string {
@@ -214,11 +223,9 @@ function ruleText(event: AuditEvent, name: string): string {
 }
 
 function failoverText(event: AuditEvent, name: string): string {
-  const [from, to] = [textOf(event, "from"), textOf(event, "to")];
-  if (event.outcome === "failed") return `${name} could not be brought online${explanation(event)}`;
-  if (to === "") return `${name} stopped${from && ` on ${from}`}${explanation(event)}`;
-  const route = from === "" || from === to ? `started on ${to}` : `moved from ${from} to ${to}`;
-  return `${name} ${route}${explanation(event)}`;
+  const [from, to] = [textOf(event, "from") || null, textOf(event, "to") || null];
+  const outcome = event.outcome === "failed" ? "failed" : to === null ? "offline" : "online";
+  return `${failoverClause(name, { from, to, outcome })}${explanation(event)}`;
 }
 
 function textOf({ detail }: AuditEvent, key: string): string {

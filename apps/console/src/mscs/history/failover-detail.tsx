@@ -3,11 +3,12 @@
 import type { FailoverView } from "@bulkhead/api";
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { serviceId } from "@bulkhead/core/fleet";
+import { failoverClause } from "@bulkhead/core/incidents";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { X } from "lucide-react";
 import { StepReplay } from "../../timeline/step-replay.tsx";
-import { causeLabels, outageText, outcomeLabels, sourceAndTarget } from "./history-model.ts";
+import { causeLabels, outageText, outcomeLabels } from "./history-model.ts";
 
 /** The lane for steps that don't belong to one node. */
 const pairLane = "pair";
@@ -33,12 +34,12 @@ export function FailoverDetail({ cluster, record, onClose }: FailoverDetailProps
       <header className="flex flex-wrap items-start gap-x-4 gap-y-1">
         <div className="min-w-0 flex-1">
           <h3 className="flex flex-wrap items-baseline gap-x-3 font-semibold">
-            {serviceId(cluster.name, record.group)}: {causeLabels[record.cause].toLowerCase()}
+            {failoverClause(serviceId(cluster.name, record.group), record)}
             <State {...outcomeLabels[record.outcome]} className="font-normal" />
           </h3>
           <p>{record.detail}</p>
           <p className="text-dense text-muted">
-            From {sourceAndTarget(record).from} to {sourceAndTarget(record).to}
+            {causeLabels[record.cause]}
             {outage === null ? "" : `, down for ${outage}`}
             {record.by ? `, requested by ${record.by}` : ""}
           </p>

@@ -4,6 +4,7 @@ import type { FailoverView } from "@bulkhead/api";
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { serviceId } from "@bulkhead/core/fleet";
 import { instant } from "@bulkhead/core/format";
+import { failoverClause } from "@bulkhead/core/incidents";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
@@ -13,6 +14,7 @@ import { durationWidth } from "../../wlbs/history/history-model.ts";
 import { causeLabels, isUnplanned, outageText, outcomeLabels, sourceAndTarget } from "./history-model.ts";
 
 function columnsFor(pair: string, onChoose: (id: string) => void): Column<FailoverView>[] {
+  const sentenceOf = (record: FailoverView): string => `${failoverClause(serviceId(pair, record.group), record)}.`;
   return [
     {
       header: "Time",
@@ -27,38 +29,37 @@ function columnsFor(pair: string, onChoose: (id: string) => void): Column<Failov
       className: "min-w-24",
     },
     {
-      header: "Group",
-      value: ({ group }) => group,
+      header: "Event",
+      isSentence: true,
+      value: (record) => `${sentenceOf(record)} ${record.detail}`,
       cell: (record) => (
-        <button
-          type="button"
-          onClick={() => onChoose(record.id)}
-          className="font-medium text-active hover:underline"
-          aria-label={`Show steps: ${serviceId(pair, record.group)}, ${causeLabels[record.cause]}`}
-        >
-          {serviceId(pair, record.group)}
-        </button>
+        <TwoLines
+          first={
+            <button
+              type="button"
+              onClick={() => onChoose(record.id)}
+              className="text-left font-medium text-active hover:underline"
+              aria-label={`Show steps: ${sentenceOf(record)}`}
+            >
+              {sentenceOf(record)}
+            </button>
+          }
+          second={record.detail}
+        />
       ),
+      className: "min-w-64",
     },
+    { header: "Group", value: ({ group }) => group, isHidden: true },
     {
       header: "Cause",
       value: ({ cause }) => causeLabels[cause],
-      cell: ({ cause, detail }) => (
-        <TwoLines
-          first={isUnplanned(cause) ? <State role="warn" word={causeLabels[cause]} /> : causeLabels[cause]}
-          second={detail}
-        />
-      ),
-      className: "min-w-52",
+      cell: ({ cause }) =>
+        isUnplanned(cause) ? <State role="warn" word={causeLabels[cause]} /> : causeLabels[cause],
     },
     {
       header: "From → to",
       value: (record) => `${sourceAndTarget(record).from} to ${sourceAndTarget(record).to}`,
-      cell: (record) => (
-        <span className="whitespace-nowrap">
-          {sourceAndTarget(record).from} <span className="text-muted">to</span> {sourceAndTarget(record).to}
-        </span>
-      ),
+      isHidden: true,
     },
     {
       header: "Outage",

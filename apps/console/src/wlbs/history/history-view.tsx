@@ -1,5 +1,6 @@
 /** A cluster's History tab: its convergences, newest first. */
 import { duration, instant } from "@bulkhead/core/format";
+import { convergenceSentence } from "@bulkhead/core/incidents";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Section } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
@@ -12,7 +13,7 @@ import { hostNameLookup, type NameOf } from "../cluster-model.ts";
 import type { ViewProps } from "../view-props.ts";
 import { causeLabels, durationWidth, type HistoryRow, historyRows, isUnplanned } from "./history-model.ts";
 
-function columnsFor(nameOf: NameOf): Column<HistoryRow>[] {
+function columnsFor(cluster: string, nameOf: NameOf): Column<HistoryRow>[] {
   return [
     {
       header: "Time",
@@ -27,23 +28,20 @@ function columnsFor(nameOf: NameOf): Column<HistoryRow>[] {
       className: "min-w-24",
     },
     {
-      header: "Cause",
-      value: ({ record }) => causeLabels[record.cause],
-      cell: ({ record }) => (
-        <TwoLines
-          first={
-            isUnplanned(record.cause) ? (
-              <State role="warn" word={causeLabels[record.cause]} />
-            ) : (
-              causeLabels[record.cause]
-            )
-          }
-          second={record.text}
-        />
-      ),
+      header: "Event",
+      isSentence: true,
+      value: ({ record, isSuperseded, durationMs }) =>
+        convergenceSentence(cluster, record.text, isSuperseded ? "superseded" : durationMs === null ? "running" : "done"),
+      className: "min-w-56",
     },
     {
-      header: "Started by",
+      header: "Cause",
+      value: ({ record }) => causeLabels[record.cause],
+      cell: ({ record: { cause } }) =>
+        isUnplanned(cause) ? <State role="warn" word={causeLabels[cause]} /> : causeLabels[cause],
+    },
+    {
+      header: "Host",
       value: ({ record }) => (record.initiator === 0 ? null : nameOf(record.initiator)),
       cell: ({ record }) => <Initiator hostId={record.initiator} nameOf={nameOf} />,
     },
@@ -57,7 +55,7 @@ function columnsFor(nameOf: NameOf): Column<HistoryRow>[] {
       header: "Members",
       value: ({ record }) => record.members.map(nameOf).join(" "),
       cell: (row) => <Members row={row} nameOf={nameOf} />,
-      className: "min-w-52",
+      className: "min-w-40",
     },
     {
       header: "Epoch",
@@ -115,7 +113,7 @@ export function HistoryView({ cluster }: ViewProps) {
     <Section title="Convergences" note="The last 32, as recorded by the hosts.">
       <DataTable
         label={`Convergences of ${cluster.name}`}
-        columns={columnsFor(hostNameLookup(cluster))}
+        columns={columnsFor(cluster.name, hostNameLookup(cluster))}
         rows={historyRows(cluster.history)}
         rowKey={({ record }) => `${record.epoch} ${record.startedAt}`}
         empty="No convergences yet. The first one appears when a host starts."
