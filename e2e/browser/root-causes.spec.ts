@@ -1,9 +1,7 @@
 /** For ten faults on fake agents, the first screen names the root cause once, with its action, and the other pages agree. */
-import { once } from "node:events";
-import { get } from "node:http";
-import { join } from "node:path";
 import { expect, type Page, test } from "@playwright/test";
-import { data, mutate, query } from "../src/system.ts";
+import { mutate, query } from "../src/system.ts";
+import { reportFault } from "./fake-fleet.ts";
 import { nodeRow, serviceRow } from "./rows.ts";
 import { hasLab, signIn } from "./session.ts";
 
@@ -80,8 +78,6 @@ const whole = { ratio: 1 };
 const header = () => page.getByRole("region", { name: "Fleet state" });
 const cards = () => page.getByRole("region", { name: "Problems" }).locator(":scope > *");
 const dialog = () => page.getByRole("dialog");
-const report = (fault: string) =>
-  once(get({ socketPath: join(data, "fake-fleet.sock"), path: `/${fault}`, agent: false }), "close");
 
 async function follow(name: string, heading = name): Promise<void> {
   await page
@@ -96,7 +92,7 @@ test.beforeAll(async ({ browser }) => {
 });
 
 test.afterEach(async () => {
-  await report("none");
+  await reportFault("none");
   await follow("Overview");
   await expect(header()).toContainText("All services are up");
   expect(problems).toEqual([]);
@@ -115,7 +111,7 @@ for (const [
 ] of Object.entries(faults))
   test(`${fault}: one card on the first screen, and one state on every page`, async () => {
     const machine = page.locator(`[data-machine="${node}"] [data-role]`);
-    await report(fault);
+    await reportFault(fault);
     await expect(serviceRow(page, id).locator("[data-role]")).toHaveText(state);
     await expect(machine).toHaveText(nodeState);
     await expect(cards()).toHaveText([cause]);
@@ -143,7 +139,7 @@ for (const [
   });
 
 test("a dialog names the service by its ID, and lists each warning once", async () => {
-  await report("failed-over");
+  await reportFault("failed-over");
   await expect(cards()).toHaveText([/db-1 is down/]);
   await page.goto("/services/mscs?cluster=data&view=nodes");
   await page.getByRole("button", { name: "Actions for node db-2" }).click();
@@ -175,7 +171,7 @@ test.describe("with PgBouncer, and without units", () => {
 
   for (const fault of ["default-server-stopped", "all-servers-stopped"])
     test(`${fault}: two port rules share one card`, async () => {
-      await report(fault);
+      await reportFault(fault);
       await expect(cards()).toHaveText([/web\/http.*web\/admin|web\/admin.*web\/http/]);
     });
 

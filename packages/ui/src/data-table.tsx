@@ -10,6 +10,10 @@ import { csvText, downloadText } from "./csv.ts";
 import { matchesSearch } from "./search.ts";
 import { SearchField } from "./search-field.tsx";
 import { type Sorting, sortedKeys } from "./sort.ts";
+import { SortMenu } from "./sort-menu.tsx";
+
+/** Fewer cards are easier to read than to sort. */
+const sortMenuRowsMin = 4;
 
 export interface Column<Row> {
   /** Must be unique within the table. */
@@ -20,6 +24,10 @@ export interface Column<Row> {
   cell?: (row: Row) => ReactNode;
   /** Searched and exported, but not shown. */
   isHidden?: boolean;
+  /** On a phone, the cell has no label and leads its card, at full width. */
+  isSentence?: boolean;
+  /** The row's menu button. It stays in view while a table scrolls, and is in the corner of a card. */
+  isMenu?: boolean;
   align?: "left" | "right";
   className?: string;
 }
@@ -41,7 +49,7 @@ export interface DataTableProps<Row> {
   searchPlaceholder?: string;
 }
 
-/** Renders the table, which scrolls horizontally on narrow screens. */
+/** On a phone, each row becomes a card of labeled values (`.card-table` in `styles.css`), so that no column is cut off. */
 export function DataTable<Row>(props: DataTableProps<Row>) {
   const [text, setText] = useState("");
   const { label, columns, rows, searchPlaceholder } = props;
@@ -82,6 +90,10 @@ function PlainTable<Row>(props: DataTableProps<Row>) {
   const order = sortedKeys(rows, { rowKey, sorting, value, keep: frozenOrder });
   const freeze = () => setFrozenOrder(order);
   const unfreeze = () => setFrozenOrder(null);
+  const sort = (next: Sorting | null): void => {
+    unfreeze();
+    setSorting(next);
+  };
   return (
     // biome-ignore lint/a11y/noStaticElementInteractions: hovering only freezes the row order; this is not a control.
     <div
@@ -91,20 +103,20 @@ function PlainTable<Row>(props: DataTableProps<Row>) {
       onFocus={freeze}
       onBlur={unfreeze}
     >
+      {rows.length >= sortMenuRowsMin ? (
+        <SortMenu
+          label={props.label}
+          headers={columns.flatMap((each) => (each.value ? each.header : []))}
+          sorting={sorting}
+          onSort={sort}
+        />
+      ) : null}
       <div className="relative overflow-x-auto rounded-md border bg-surface">
-        <table aria-label={props.label} className="w-full border-collapse text-dense">
+        <table aria-label={props.label} className="card-table w-full border-collapse text-dense">
           <thead>
             <tr>
               {columns.map((each) => (
-                <HeaderCell
-                  key={each.header}
-                  column={each}
-                  sorting={sorting}
-                  onSort={(next) => {
-                    setFrozenOrder(null);
-                    setSorting(next);
-                  }}
-                />
+                <HeaderCell key={each.header} column={each} sorting={sorting} onSort={sort} />
               ))}
             </tr>
           </thead>
@@ -118,7 +130,7 @@ function PlainTable<Row>(props: DataTableProps<Row>) {
           </tbody>
         </table>
         {rows.length === 0 ? (
-          <div className="border-t px-4 py-6 text-muted">{props.empty ?? "No data."}</div>
+          <div className="px-4 py-6 text-muted md:border-t">{props.empty ?? "No data."}</div>
         ) : null}
       </div>
       {props.exportable && rows.length > 0 ? <ExportButton {...props} /> : null}
@@ -144,6 +156,7 @@ function HeaderCell<Row>({
       className={cn(
         "px-3 py-2 text-left font-medium whitespace-nowrap text-muted",
         column.align === "right" && "text-right",
+        column.isMenu && "sticky right-0 bg-inherit",
         column.className,
       )}
     >
@@ -184,12 +197,15 @@ function BodyRow<Row>({
         isCurrent && "bg-active-soft shadow-[inset_3px_0_0_var(--color-active)] hover:bg-active-soft",
       )}
     >
-      {columns.map((column) => (
+      {columns.map((column, index) => (
         <td
           key={column.header}
+          data-label={column.header}
+          data-card={cardPart(column, index === 0 && !columns.some(({ isSentence }) => isSentence))}
           className={cn(
             "h-10 px-3 py-1.5 align-middle",
             column.align === "right" && "text-right",
+            column.isMenu && "sticky right-0 bg-inherit",
             column.className,
           )}
         >
@@ -198,6 +214,13 @@ function BodyRow<Row>({
       ))}
     </tr>
   );
+}
+
+/** The cell's place in its row's card. */
+function cardPart<Row>(column: Column<Row>, isTitle: boolean): "title" | "menu" | "actions" | "value" {
+  if (column.isMenu) return "menu";
+  if (column.isSentence || isTitle) return "title";
+  return column.header === "" ? "actions" : "value";
 }
 
 function plainText(value: string | number | null | undefined): string {

@@ -22,7 +22,11 @@ export function Tooltip({ label, children }: TooltipProps) {
     const { signal } = listeners;
     addEventListener("keydown", ({ key }) => key === "Escape" && setOpen(false), { signal });
     // Safari doesn't focus a tapped button, so a tap elsewhere causes no blur.
-    addEventListener("pointerdown", ({ target }) => root.current?.contains(target as Node) || setOpen(false), { signal });
+    addEventListener(
+      "pointerdown",
+      ({ target }) => root.current?.contains(target as Node) || setOpen(false),
+      { signal },
+    );
     return () => listeners.abort();
   }, [isOpen]);
   return (

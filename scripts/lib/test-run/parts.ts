@@ -41,7 +41,7 @@ export const ciParts: readonly Part[] = [
   {
     name: "forms",
     title: "The console without a lab",
-    covers: ["browser/forms.spec.ts", "browser/root-causes.spec.ts"],
+    covers: ["browser/forms.spec.ts", "browser/layout.spec.ts", "browser/root-causes.spec.ts"],
     run: forms,
   },
   {
@@ -95,7 +95,13 @@ async function otherPacemaker(run: TestRun): Promise<void> {
 async function forms(run: TestRun): Promise<void> {
   await run.prepareMachine();
   await onFakeFleet(run, (env) =>
-    runBrowser(run, env, ["console.spec.ts", "forms.spec.ts", "root-causes.spec.ts", "--grep-invert=@lab"]),
+    runBrowser(run, env, [
+      "console.spec.ts",
+      "forms.spec.ts",
+      "layout.spec.ts",
+      "root-causes.spec.ts",
+      "--grep-invert=@lab",
+    ]),
   );
 }
 

@@ -22,8 +22,8 @@ export function AuditTable({ records }: { records: readonly AuditRecord[] }) {
   const [open, setOpen] = useState<number | null>(null);
   return (
     <div className="relative overflow-x-auto rounded-md border bg-surface">
-      <table aria-label="Audit records" className="w-full border-collapse text-dense">
-        <thead>
+      <table aria-label="Audit records" className="w-full border-collapse text-dense max-md:block">
+        <thead className="max-md:hidden">
           <tr>
             {headers.map((header) => (
               <th
@@ -36,7 +36,7 @@ export function AuditTable({ records }: { records: readonly AuditRecord[] }) {
             ))}
           </tr>
         </thead>
-        <tbody>
+        <tbody className="max-md:block">
           {records.map((record) => (
             <Fragment key={record.seq}>
               <RecordRow
@@ -56,8 +56,9 @@ export function AuditTable({ records }: { records: readonly AuditRecord[] }) {
 function RecordRow({ record, open, onToggle }: { record: AuditRecord; open: boolean; onToggle: () => void }) {
   const condition = auditCondition(record);
   return (
-    <tr className="border-t hover:bg-sunken/60">
-      <td className="w-8 pl-2">
+    // On a phone, the sentence gets a line of its own, above the time and the outcome.
+    <tr className="grid-cols-[auto_minmax(0,1fr)_auto] border-t hover:bg-sunken/60 max-md:grid max-md:py-2 max-md:first:border-t-0">
+      <td className="w-8 pl-2 max-md:row-span-2">
         <button
           type="button"
           aria-expanded={open}
@@ -68,7 +69,7 @@ function RecordRow({ record, open, onToggle }: { record: AuditRecord; open: bool
           <ChevronRight aria-hidden className={cn("size-4 transition-transform", open && "rotate-90")} />
         </button>
       </td>
-      <td className="px-3 py-2">
+      <td className="px-3 max-md:pl-1 md:py-2">
         <time
           dateTime={new Date(record.at).toISOString()}
           title={instant(record.at)}
@@ -77,8 +78,10 @@ function RecordRow({ record, open, onToggle }: { record: AuditRecord; open: bool
           {timeText(record.at)}
         </time>
       </td>
-      <td className="w-full min-w-48 px-3 py-2 wrap-anywhere">{eventText(record)}</td>
-      <td className="px-3 py-2">
+      <td className="w-full px-3 wrap-anywhere max-md:col-span-2 max-md:col-start-2 max-md:row-start-1 max-md:pl-1 md:min-w-48 md:py-2">
+        {eventText(record)}
+      </td>
+      <td className="px-3 md:py-2">
         <State role={condition.role} word={condition.word} />
       </td>
     </tr>
@@ -88,9 +91,9 @@ function RecordRow({ record, open, onToggle }: { record: AuditRecord; open: bool
 function RecordDetail({ record }: { record: AuditRecord }) {
   const changes = differences(record.detail);
   return (
-    <tr className="bg-sunken">
-      <td />
-      <td colSpan={3} className="px-3 py-3">
+    <tr className="bg-sunken max-md:block">
+      <td className="max-md:hidden" />
+      <td colSpan={3} className="px-3 py-3 max-md:block">
         {changes.length > 0 ? (
           <ul aria-label="Changes" className="mb-2 grid gap-0.5 text-dense">
             {changes.map((line) => (

@@ -21,8 +21,8 @@ export function RecentIncidents() {
   if (!last) return null;
   return (
     <p className="text-dense text-muted">
-      {plural(past.length, "incident")} resolved in the last 24 hours. The latest ended <TimeAgo at={last.endedAt} />:{" "}
-      {titleOf(last)} <TextLink href={incidentsPath}>View incidents</TextLink>
+      {plural(past.length, "incident")} resolved in the last 24 hours. The latest ended{" "}
+      <TimeAgo at={last.endedAt} />: {titleOf(last)} <TextLink href={incidentsPath}>View incidents</TextLink>
     </p>
   );
 }

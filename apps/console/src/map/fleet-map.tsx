@@ -35,7 +35,7 @@ export function FleetMap({ fleet }: { fleet: FleetSnapshot }) {
           tier="front"
           title="Front tier"
           note="WLBS: the hosts of a cluster share its virtual IPs and divide the clients."
- isFirstVisit={isFirstVisit}
+          isFirstVisit={isFirstVisit}
         >
           {fleet.wlbs.length === 0 ? <EmptyTier of="WLBS cluster" form={clusterFormPath(null)} /> : null}
           {draw(frontClusters(fleet))}
@@ -45,7 +45,7 @@ export function FleetMap({ fleet }: { fleet: FleetSnapshot }) {
           tier="back"
           title="Back tier"
           note="MSCS: each group runs on one node of a pair and fails over to the other."
- isFirstVisit={isFirstVisit}
+          isFirstVisit={isFirstVisit}
         >
           {fleet.mscs.length === 0 ? <EmptyTier of="MSCS pair" form={pairFormPath(null)} /> : null}
           {draw(backClusters(fleet))}
@@ -120,7 +120,11 @@ function Tier({
     >
       <header className="relative mb-3 flex flex-wrap items-baseline gap-x-2">
         <h2 className={clsx("font-semibold", tier === "front" ? "text-front" : "text-back")}>{title}</h2>
-        {isFirstVisit ? <p className="text-[12px] text-muted">{note}</p> : <Tooltip label={`About the ${title.toLowerCase()}`}>{note}</Tooltip>}
+        {isFirstVisit ? (
+          <p className="text-[12px] text-muted">{note}</p>
+        ) : (
+          <Tooltip label={`About the ${title.toLowerCase()}`}>{note}</Tooltip>
+        )}
       </header>
       <div className="grid grid-cols-1 gap-4">{children}</div>
     </section>

@@ -34,7 +34,8 @@ export function Wall({ breaches, isFirstVisit }: { breaches: readonly Breach[]; 
             : `Breached: ${[...new Set(breaches.map((breach) => breach.rule))].join(", ")}`}
           {holds && isFirstVisit ? null : (
             <Tooltip label="About the wall">
-              The wall separates the tiers: no machine or address may be in both. Bulkhead refuses a deployment that would break this rule.
+              The wall separates the tiers: no machine or address may be in both. Bulkhead refuses a
+              deployment that would break this rule.
             </Tooltip>
           )}
         </p>

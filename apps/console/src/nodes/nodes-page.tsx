@@ -1,7 +1,5 @@
 /** The Machines page: all enrolled nodes with the actions to enroll and update them, or the page of one node. */
 import { machineCounts, machineState } from "@bulkhead/api/conditions";
-import { groupBy } from "@bulkhead/core/fleet";
-import { count } from "@bulkhead/core/format";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { EmptyState, LoadingSkeleton, Page } from "@bulkhead/ui/page.tsx";
 import { Plus } from "lucide-react";
@@ -51,11 +49,7 @@ function NodeList() {
   return (
     <Page
       title="Machines"
-      state={
-        <span className="text-muted">
-          {machineCounts(states)}
-        </span>
-      }
+      state={<span className="text-muted">{machineCounts(states)}</span>}
       actions={
         fleet.nodes.length > 0 ? (
           <>

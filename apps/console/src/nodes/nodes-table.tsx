@@ -159,7 +159,7 @@ export function NodesTable({ fleet, onReplace, onRevoke }: NodesTableProps) {
   const actions: Column<FleetNode> = {
     header: "",
     align: "right",
-    className: "sticky right-0 bg-inherit",
+    isMenu: true,
     cell: (node) => (
       <EllipsisMenu label={`Actions for ${node.name}`} variant="quiet">
         <ServiceMenuItems name={node.name} />

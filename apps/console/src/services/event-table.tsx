@@ -56,7 +56,9 @@ interface EventTableProps {
 
 export function EventTable({ service, periods, markers }: EventTableProps) {
   const sentenceOf = (row: Row): string =>
-    "kind" in row ? row.text : periodSentence(service.id, row, row === periods.at(-1) && row.state === service.state);
+    "kind" in row
+      ? row.text
+      : periodSentence(service.id, row, row === periods.at(-1) && row.state === service.state);
   const rows = [...periods.filter(({ state }) => state !== "up"), ...markers].sort(
     (a, b) => startOf(b) - startOf(a),
   );

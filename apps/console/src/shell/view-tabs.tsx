@@ -1,7 +1,6 @@
-/** Tabs implemented as links. Each has its own URL and shows an indicator if it needs attention. */
+/** Tabs implemented as links. Each has its own URL and shows an indicator if it needs attention. They wrap on a phone. */
 import { cn } from "@bulkhead/ui/cn.ts";
 import { StateIcon, type StateRole } from "@bulkhead/ui/state.tsx";
-import { useEffect, useRef } from "react";
 import { Link } from "../link.tsx";
 
 const indicatorLabels: Partial<Record<StateRole, string>> = {
@@ -22,16 +21,9 @@ export interface ViewTab {
 
 /** @param here The ID of the current tab. */
 export function ViewTabs({ label, tabs, here }: { label: string; tabs: readonly ViewTab[]; here: string }) {
-  const nav = useRef<HTMLElement>(null);
-  // Tabs scroll horizontally on narrow screens, so keep the current one in view.
-  // biome-ignore lint/correctness/useExhaustiveDependencies: this must rerun when the tab changes.
-  useEffect(() => {
-    const link = nav.current?.querySelector<HTMLElement>("[aria-current]");
-    if (nav.current && link) nav.current.scrollLeft = link.offsetLeft - nav.current.clientWidth / 3;
-  }, [here]);
   return (
-    <nav ref={nav} aria-label={label} className="relative -mb-2 min-w-0 overflow-x-auto border-b">
-      <ul className="flex w-max gap-x-1">
+    <nav aria-label={label} className="-mb-2 min-w-0 border-b">
+      <ul className="flex flex-wrap gap-x-1">
         {tabs.map((tab) => (
           <li key={tab.id}>
             <Link

@@ -1,5 +1,5 @@
 /** The fake agents' reports, when healthy and under each fault. */
-import type { ClusterView, GroupView } from "@bulkhead/core/mscs";
+import type { ClusterView, FailoverRecord, GroupView } from "@bulkhead/core/mscs";
 import { sampleGroupView, sampleResourceView } from "@bulkhead/core/mscs/testing/sample";
 import { BUCKET_COUNT } from "@bulkhead/core/wlbs";
 import type { StatusReport } from "@bulkhead/protocol";
@@ -13,6 +13,8 @@ interface Fault {
   poweredOff?: string;
   fullDisk?: string;
   pair?: Partial<ClusterView>;
+  /** Whether the nodes also report a convergence and a failover, which fill the History tabs. */
+  hasHistory?: boolean;
 }
 
 const hosts = ["web-1", "web-2", "web-3"];
@@ -41,8 +43,23 @@ const withFirstNode = (state: "down" | "unclean"): ClusterView["nodes"] => [
   { name: "db-2", state: "up", pause: null },
 ];
 
+const startedAt = Date.now() - 600_000;
+const past = { startedAt, endedAt: startedAt + 3_000 };
+const failover: FailoverRecord = {
+  ...past,
+  id: "sql-1",
+  group: "sql",
+  cause: "node-lost",
+  detail: "db-2 was lost and fenced by db-1",
+  from: "db-2",
+  to: "db-1",
+  outcome: "online",
+  steps: [{ at: past.endedAt, node: "db-1", text: "db started" }],
+};
+
 const faults: Record<string, Fault> = {
   "all-servers-stopped": { refusing: hosts },
+  "with-history": { refusing: hosts, hasHistory: true },
   "one-server-stopped": { refusing: ["web-2"] },
   "default-server-stopped": { refusing: ["web-1"] },
   "host-lost": { poweredOff: "web-3" },
@@ -66,7 +83,8 @@ const faults: Record<string, Fault> = {
   "maintenance-mode": { pair: { isMaintenance: true } },
 };
 
-function hostStatus(node: string, { refusing = [], stopped, poweredOff }: Fault): StatusReport {
+function hostStatus(node: string, fault: Fault): StatusReport {
+  const { refusing = [], stopped, poweredOff, hasHistory } = fault;
   const idOf = (host: string): number => hosts.indexOf(host) + 1;
   const members = hosts.filter((host) => host !== stopped && host !== poweredOff);
   const healthy = members.filter((host) => !refusing.includes(host));
@@ -81,6 +99,7 @@ function hostStatus(node: string, { refusing = [], stopped, poweredOff }: Fault)
     state: node === stopped ? "stopped" : "converged",
     members: members.map((host) => memberView(idOf(host))),
     tables: [serving.map((host) => `${idOf(host)}x${bucketsOf(host)}`).join(), `1x${BUCKET_COUNT}`],
+    history: hasHistory ? [{ ...past, epoch: "3.1", cause: "new-member", text: "web-3 joined", initiator: 3, members: [1, 2, 3] }] : [],
     rules: [
       ruleView({
         listener,
@@ -101,6 +120,7 @@ export async function reportFault(agents: readonly FakeAgent[], name: string): P
     if (hosts.includes(agent.name)) agent.status = hostStatus(agent.name, fault);
     if (agent.name.startsWith("db-"))
       agent.status = mscsStatus(agent.name, { dc: "db-2", groups: [sql, queue], ...fault.pair });
+    if (fault.hasHistory && agent.status?.service === "mscs") agent.status.mscs.failovers = [failover];
     agent.machine.lowDisks =
       agent.name === fault.fullDisk ? [{ path: "/", lacks: "space", usedPercent: 100, isFull: true }] : [];
     if (agent.isWelcome) agent.reportInventory();

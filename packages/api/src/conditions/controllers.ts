@@ -10,5 +10,9 @@ export function controllerCondition({ state, problem, unreachedBy, publicUrl }: 
   }
   const unreached = `${formatList(unreachedBy)} cannot reach ${publicUrl}. Check DNS, the firewall and the certificate from there.`;
   const why = problem ?? (unreachedBy.length > 0 ? unreached : null);
-  return { role: why === null ? "ok" : "warn", word: state === "active" ? "Active" : "Standby controller", why };
+  return {
+    role: why === null ? "ok" : "warn",
+    word: state === "active" ? "Active" : "Standby controller",
+    why,
+  };
 }

@@ -1,7 +1,7 @@
 /** The one state of a machine, as every page and command shows it. It follows from the machine's part in its services. */
 import { formatList, groupBy, withPeriod } from "@bulkhead/core/fleet";
 import { count } from "@bulkhead/core/format";
-import { hasReplicaOn } from "@bulkhead/core/mscs";
+import { hasReplicaOn } from "@bulkhead/core/mscs/instances";
 import type { ProblemCode } from "@bulkhead/core/problems";
 import {
   missedReportsMs,
@@ -182,12 +182,16 @@ function duty({ mscs }: FleetSnapshot, node: NodeSnapshot, parts: readonly Part[
   const why = waiting.length > 0 ? `Not ready for ${idsOf(waiting)} yet.` : null;
   const groups = mscs.find((pair) => pair.name === cluster)?.view?.groups ?? [];
   if (groups.some((group) => hasReplicaOn(group, name))) return is("replica", why);
-  const isReady = why === null && parts.some(({ health, service }) => health === "works" && service.state !== "off");
+  const isReady =
+    why === null && parts.some(({ health, service }) => health === "works" && service.state !== "off");
   return is(isReady ? "ready" : "idle", why);
 }
 
 /** The other words are adjectives, which have no plural. */
-const pluralWords: Partial<Record<MachineState["state"], string>> = { replica: "replicas", witness: "witnesses" };
+const pluralWords: Partial<Record<MachineState["state"], string>> = {
+  replica: "replicas",
+  witness: "witnesses",
+};
 
 /** For example "4 serving, 2 replicas, 1 witness". */
 export function machineCounts(states: readonly MachineState[]): string {

@@ -26,5 +26,7 @@ test.each([
 
 test("a convergence names its cluster, and is in the past only once it has finished", () => {
   expect(convergenceSentence("web", "web-3 was lost", "done")).toBe("web converged because web-3 was lost.");
-  expect(convergenceSentence("web", "web-3 joined", "running")).toBe("web is converging because web-3 joined.");
+  expect(convergenceSentence("web", "web-3 joined", "running")).toBe(
+    "web is converging because web-3 joined.",
+  );
 });

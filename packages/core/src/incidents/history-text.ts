@@ -20,7 +20,9 @@ export function failoverClause(
   if (outcome === "failed") return `${id} could not be brought online`;
   if (outcome === "running") {
     if (to === null) return from === null ? `${id} is starting` : `${id} was interrupted on ${from}`;
-    return from === null || from === to ? `${id} is starting on ${to}` : `${id} is moving from ${from} to ${to}`;
+    return from === null || from === to
+      ? `${id} is starting on ${to}`
+      : `${id} is moving from ${from} to ${to}`;
   }
   if (to === null) return `${id} stopped${from === null ? "" : ` on ${from}`}`;
   if (from === null) return `${id} started on ${to}`;
@@ -30,6 +32,10 @@ export function failoverClause(
 const convergenceVerbs = { done: "converged", running: "is converging", superseded: "began to converge" };
 
 /** For example "web converged because web-3 was lost." `cause` is the clause that a host has recorded. */
-export function convergenceSentence(cluster: string, cause: string, phase: keyof typeof convergenceVerbs): string {
+export function convergenceSentence(
+  cluster: string,
+  cause: string,
+  phase: keyof typeof convergenceVerbs,
+): string {
   return `${cluster} ${convergenceVerbs[phase]} because ${cause}.`;
 }

@@ -14,7 +14,8 @@ import { durationWidth } from "../../wlbs/history/history-model.ts";
 import { causeLabels, isUnplanned, outageText, outcomeLabels, sourceAndTarget } from "./history-model.ts";
 
 function columnsFor(pair: string, onChoose: (id: string) => void): Column<FailoverView>[] {
-  const sentenceOf = (record: FailoverView): string => `${failoverClause(serviceId(pair, record.group), record)}.`;
+  const sentenceOf = (record: FailoverView): string =>
+    `${failoverClause(serviceId(pair, record.group), record)}.`;
   return [
     {
       header: "Time",

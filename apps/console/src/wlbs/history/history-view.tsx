@@ -31,7 +31,11 @@ function columnsFor(cluster: string, nameOf: NameOf): Column<HistoryRow>[] {
       header: "Event",
       isSentence: true,
       value: ({ record, isSuperseded, durationMs }) =>
-        convergenceSentence(cluster, record.text, isSuperseded ? "superseded" : durationMs === null ? "running" : "done"),
+        convergenceSentence(
+          cluster,
+          record.text,
+          isSuperseded ? "superseded" : durationMs === null ? "running" : "done",
+        ),
       className: "min-w-56",
     },
     {

@@ -139,7 +139,7 @@ export function HostsTable({ cluster, now, onAction, onQuery }: ViewProps) {
     header: "",
     cell: (row) => <HostMenu cluster={cluster} host={row.host} onAction={onAction} onQuery={onQuery} />,
     align: "right",
-    className: "sticky right-0 bg-inherit",
+    isMenu: true,
   };
   return (
     <DataTable

@@ -46,7 +46,7 @@ export function RuleHosts({ cluster, rule, onAction, onQuery }: ViewProps & { ru
     header: "",
     cell: ({ host }) => <RuleMenu scope={{ cluster, rule, host }} onAction={onAction} onQuery={onQuery} />,
     align: "right",
-    className: "sticky right-0 bg-inherit",
+    isMenu: true,
   };
   return (
     <DataTable

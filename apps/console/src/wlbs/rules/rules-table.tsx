@@ -112,7 +112,7 @@ export function RulesTable({ cluster, onAction, onQuery, current }: ViewProps & 
       <RuleMenu scope={{ cluster, rule, host: null }} onAction={onAction} onQuery={onQuery} />
     ),
     align: "right",
-    className: "sticky right-0 bg-inherit",
+    isMenu: true,
   };
   return (
     <DataTable

@@ -197,7 +197,8 @@ it("a clean failover is reported with its interruption, even if no report showed
   await story.agent("db-1").disconnect();
   const failovers = [failover(Date.now() - 3_300)];
   reportPair({ owner: "db-2", db1: { state: "down" }, failovers });
-  const title = "db-1 failed. data/sql now runs on db-2 (3 s interruption). No node can take over until db-1 is back.";
+  const title =
+    "db-1 failed. data/sql now runs on db-2 (3 s interruption). No node can take over until db-1 is back.";
   expect((await lastPage("data", "incident.begin")).title).toBe(`Error in data: ${title}`);
   await pass(31);
   const restored = await lastPage("data", "incident.restored");
