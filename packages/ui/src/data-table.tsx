@@ -158,6 +158,8 @@ function HeaderCell<Row>({
         column.align === "right" && "text-right",
         column.isMenu && "sticky right-0 bg-inherit",
         column.className,
+        // A column of addresses is monospaced, but its header is a word.
+        "font-sans",
       )}
     >
       {column.value ? (

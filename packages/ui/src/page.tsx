@@ -21,7 +21,11 @@ export function Page({ title, state, breadcrumb, lead, actions, children }: Page
     <div className="mx-auto flex w-full max-w-[1240px] flex-col gap-6 px-4 pt-5 pb-16 sm:px-8 sm:pt-7">
       <header className="flex flex-wrap items-end justify-between gap-x-6 gap-y-3">
         <div className="min-w-0">
-          {breadcrumb ? <p className="mb-0.5 text-dense text-muted">{breadcrumb}</p> : null}
+          {breadcrumb ? (
+            <p className="mb-0.5 text-dense text-muted [&_a]:font-medium [&_a]:text-active [&_a:hover]:underline">
+              {breadcrumb}
+            </p>
+          ) : null}
           <div className="flex flex-wrap items-baseline gap-x-4 gap-y-1">
             <h1 className="text-title font-semibold tracking-[-0.012em]">{title}</h1>
             {state}
@@ -70,7 +74,7 @@ export function EmptyState({
   return (
     <div className="flex flex-col items-start gap-3 rounded-md border border-dashed border-line-strong px-6 py-8">
       <p className="text-[15px] font-semibold">{title}</p>
-      <div className="max-w-[62ch] text-muted [&_p+p]:mt-2">{children}</div>
+      <div className="max-w-[62ch] text-muted [&_p+*]:mt-2">{children}</div>
       {action}
     </div>
   );

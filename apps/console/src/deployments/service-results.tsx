@@ -1,5 +1,6 @@
 /** Lists the result of a deployment for each service that it could affect. */
 import type { ServiceResult } from "@bulkhead/core/deployments";
+import { serviceId } from "@bulkhead/core/fleet";
 import { Section } from "@bulkhead/ui/page.tsx";
 import { State, type StateRole } from "@bulkhead/ui/state.tsx";
 
@@ -23,9 +24,7 @@ export function ServiceResults({ services }: { services: readonly ServiceResult[
           .map(({ cluster, name, result, text, log }) => (
             <li key={`${cluster} ${name}`} className="grid gap-2 px-4 py-2.5">
               <p className="flex flex-wrap items-baseline gap-x-4 gap-y-0.5">
-                <span className="w-44 font-medium wrap-anywhere">
-                  {cluster} / {name}
-                </span>
+                <span className="w-44 font-medium wrap-anywhere">{serviceId(cluster, name)}</span>
                 <State {...labels[result]} className="w-40" />
                 <span className="min-w-0 flex-1 basis-52 text-muted">
                   {result === "working" ? null : text}

@@ -68,7 +68,7 @@ function AllAlerts() {
 
 function NoAlerts() {
   return (
-    <EmptyState title="No alerts">
+    <EmptyState title="No problems">
       <p>Rule violations, host and pair problems, and nodes that stop reporting appear here.</p>
     </EmptyState>
   );
@@ -82,7 +82,7 @@ function Alerts({ problems }: { problems: readonly Problem[] }) {
     <>
       <div className="flex flex-wrap items-center gap-x-4 gap-y-2">
         <SearchField
-          label="Search alerts"
+          label="Search problems"
           placeholder="Node, cluster or keyword"
           value={text}
           onChange={setText}
@@ -99,7 +99,7 @@ function Alerts({ problems }: { problems: readonly Problem[] }) {
         </SelectField>
       </div>
       {matches.length === 0 ? (
-        <p className="text-muted">No alerts match this filter.</p>
+        <p className="text-muted">No problems match this filter.</p>
       ) : (
         <ProblemList label="Alerts" problems={matches} />
       )}
@@ -111,7 +111,7 @@ function Summary({ alerts }: { alerts: readonly Problem[] }) {
   return alerts.length === 0 ? (
     <State role="ok" word="None open" />
   ) : (
-    <State role={worstRole(alerts.map(problemRole))} word={plural(byRootCause(alerts).length, "alert")} />
+    <State role={worstRole(alerts.map(problemRole))} word={plural(byRootCause(alerts).length, "problem")} />
   );
 }
 

@@ -132,6 +132,7 @@ function PairCell({ cluster, node }: { cluster: MscsCluster; node: string }) {
 }
 
 function Witness({ cluster }: { cluster: MscsCluster }) {
+  const { role } = useMachineState(cluster.witness?.node ?? "");
   const vote = votes(cluster).find((each) => each.kind === "witness");
   if (!vote) return <p className="mt-2 text-center text-dense text-bad">No witness</p>;
   const line = vote.cast
@@ -147,7 +148,10 @@ function Witness({ cluster }: { cluster: MscsCluster }) {
         className="flex flex-wrap items-baseline gap-x-3 rounded-[20px] border border-back-line bg-surface px-4 py-1.5"
       >
         <NodeLink name={vote.name} className="font-medium" />
-        <span className="text-dense text-muted">witness{vote.cast === false && ", no vote"}</span>
+        {/* The state of a healthy witness already names its role. */}
+        {role === "ok" && vote.cast !== false ? null : (
+          <span className="text-dense text-muted">witness{vote.cast === false && ", no vote"}</span>
+        )}
         <MachineState name={vote.name} />
       </p>
     </div>

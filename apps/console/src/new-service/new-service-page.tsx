@@ -151,7 +151,7 @@ function ServiceForm({ site }: { site: Site }): ReactNode {
 }
 
 const machineHelp: Record<ServiceKind, string> = {
-  website: "They share the clients. Your web server or proxy must be running on each.",
+  website: "These machines share the clients. Your web server or proxy must be running on each machine.",
   postgresql: "Two machines. Each keeps a copy of the data on its own disk.",
   other: "Two machines. One runs the service, and the other takes over. Its files are not copied.",
 };
@@ -194,7 +194,7 @@ function Questions({ site, trial }: { site: Site; trial: SiteTrial | null }): Re
         <FormText<ServiceValues>
           name="address"
           label="Which address?"
-          help={`A free one, for the clients. ${chosen.length > 0 ? subnetHint(chosen) : ""}`}
+          help={`A free IP address, which clients will connect to. ${chosen.length > 0 ? subnetHint(chosen) : ""}`}
           mono
         />
         {needsWitness(site, values) ? (

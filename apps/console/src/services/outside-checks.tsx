@@ -64,7 +64,9 @@ export function OutsideChecks({ service: { id, state, outside }, now }: { servic
           columns={columnsAt(now, isDown)}
           rows={data}
           rowKey={({ observer, target, text }) => `${observer} ${target} ${text}`}
-          empty={isOff ? "The fleet file turns them off." : "It is not checked from outside."}
+          empty={
+            isOff ? "The fleet file turns outside checks off." : `${service.id} is not checked from outside.`
+          }
         />
       ) : null}
     </Section>

@@ -31,7 +31,7 @@ export function ViewTabs({ label, tabs, here }: { label: string; tabs: readonly 
               scroll={false}
               aria-current={tab.id === here ? "page" : undefined}
               className={cn(
-                "relative -mb-px flex h-9 items-center border-b-2 border-transparent px-3.5 text-dense text-muted hover:text-text focus-visible:-outline-offset-2",
+                "relative -mb-px flex h-9 items-center border-b-2 border-transparent px-2.5 text-dense sm:px-3.5 text-muted hover:text-text focus-visible:-outline-offset-2",
                 tab.id === here && "border-text font-medium text-text",
               )}
             >
@@ -50,7 +50,7 @@ function Indicator({ role }: { role: StateRole | undefined }) {
   const word = role ? indicatorLabels[role] : undefined;
   if (!role || !word) return null;
   return (
-    <span className="absolute top-1 right-0.5 inline-flex">
+    <span className="absolute top-1 -right-0.5 sm:right-0.5 inline-flex">
       <StateIcon role={role} className="size-3!" />
       <span className="sr-only">{word}</span>
     </span>

@@ -3,7 +3,8 @@ import { auditCondition } from "./other-states.ts";
 
 test.each([
   ["wlbs.rule", { to: "enabled, failing" }, "warn Probe fails"],
-  ["wlbs.rule", { from: "enabled, failing", to: "enabled" }, "ok Enabled"],
+  ["wlbs.rule", { from: "enabled, failing", to: "enabled" }, "ok Probe passes"],
+  ["wlbs.rule", { from: "disabled", to: "enabled" }, "ok Enabled"],
   ["wlbs.state", { to: "stopped" }, "off Stopped"],
   ["mscs.group-state", { to: { state: "partial" } }, "warn Partly online"],
   ["mscs.failover", { cause: "node-lost", to: "db-2" }, "warn Failed over"],

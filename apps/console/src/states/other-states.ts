@@ -62,10 +62,12 @@ export function auditCondition({
   detail,
 }: Pick<AuditEvent, "action" | "outcome" | "detail">): Condition {
   const shown = (role: Condition["role"], word: string): Condition => ({ role, word, why: null });
-  const { to, cause } = detail;
+  const { from, to, cause } = detail;
   const state = isRecord(to) ? to["state"] : to;
   if (action === "wlbs.rule" && String(state).endsWith("failing")) return shown("warn", "Probe fails");
   if (outcome !== "done") return outcomeLabels[outcome];
+  if (action === "wlbs.rule" && state === "enabled" && from === "enabled, failing")
+    return shown("ok", "Probe passes");
   if (action === "node.offline" || action === "controller.offline") return shown("warn", "Offline");
   if (action === "node.event") return shown("warn", "Warning");
   if (action === "mscs.failover" && faultCauses.some((fault) => fault === cause))

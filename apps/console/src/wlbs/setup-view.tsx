@@ -19,7 +19,8 @@ function parameters(cluster: WlbsCluster): { term: string; value: React.ReactNod
     term: field.title,
     value: (
       <>
-        {fieldText(field, valueIn(field, cluster))} <span className="text-muted">· {field.help}</span>
+        {fieldText(field, valueIn(field, cluster))}
+        <span className="block text-[12px] leading-4 text-muted">{field.help.replaceAll("`", "")}</span>
       </>
     ),
   }));

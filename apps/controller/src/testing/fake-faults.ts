@@ -99,7 +99,18 @@ function hostStatus(node: string, fault: Fault): StatusReport {
     state: node === stopped ? "stopped" : "converged",
     members: members.map((host) => memberView(idOf(host))),
     tables: [serving.map((host) => `${idOf(host)}x${bucketsOf(host)}`).join(), `1x${BUCKET_COUNT}`],
-    history: hasHistory ? [{ ...past, epoch: "3.1", cause: "new-member", text: "web-3 joined", initiator: 3, members: [1, 2, 3] }] : [],
+    history: hasHistory
+      ? [
+          {
+            ...past,
+            epoch: "3.1",
+            cause: "new-member",
+            text: "web-3 joined",
+            initiator: 3,
+            members: [1, 2, 3],
+          },
+        ]
+      : [],
     rules: [
       ruleView({
         listener,

@@ -14,6 +14,7 @@ import type { Visit } from "@bulkhead/core/proposal";
 import { FakeAgent } from "./fake-agent.ts";
 import { reportFault } from "./fake-faults.ts";
 import { addressOf, nodeNames } from "./fleet-file.ts";
+import { giveJournal } from "./journal.ts";
 import { must } from "./rig.ts";
 import { waitFor } from "./wait-for.ts";
 
@@ -81,6 +82,7 @@ async function enroll(name: string): Promise<FakeAgent> {
     "node.usage": usage,
     "node.inspect": inspection,
     "mscs.whatIf": prediction,
+    "mscs.drift": { lines: [], foreign: [] },
   };
   agent.answer = (command) => {
     const {
@@ -94,6 +96,7 @@ async function enroll(name: string): Promise<FakeAgent> {
       data: { ...results[verb], ...(url && { visit: visitOf(url, address) }) },
     };
   };
+  giveJournal(agent, { "bulkhead-agent.service": ["Connected to the controller"] });
   await agent.enrol((await post<{ token: string }>("nodes.createToken", { name, ttlMinutes: 5 })).token);
   agent.connect();
   await waitFor(() => must(agent.isWelcome, `${name} is connected`));

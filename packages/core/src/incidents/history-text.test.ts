@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { convergenceSentence, failoverClause, periodSentence } from "./history-text.ts";
+import { convergenceSentence, failoverClause, fenceSentence, periodSentence } from "./history-text.ts";
 
 test.each([
   ["down", false, "web/http was down: no host takes new clients."],
@@ -29,4 +29,12 @@ test("a convergence names its cluster, and is in the past only once it has finis
   expect(convergenceSentence("web", "web-3 joined", "running")).toBe(
     "web is converging because web-3 joined.",
   );
+});
+
+test.each([
+  ["reboot", "success", "db-1 was reset."],
+  ["off", "pending", "db-1 is being powered off."],
+  ["other", "failed", "db-1 could not be fenced."],
+])("fencing by %s with the status %s names the node", (action, status, text) => {
+  expect(fenceSentence({ target: "db-1", action, status })).toBe(text);
 });

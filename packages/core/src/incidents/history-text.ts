@@ -39,3 +39,19 @@ export function convergenceSentence(
 ): string {
   return `${cluster} ${convergenceVerbs[phase]} because ${cause}.`;
 }
+
+const fenceResults = new Map([
+  ["reboot", "reset"],
+  ["off", "powered off"],
+  ["on", "powered on"],
+]);
+
+/** For example "db-1 was powered off." `action` and `status` are Pacemaker's words. */
+export function fenceSentence({
+  target,
+  action,
+  status,
+}: Record<"target" | "action" | "status", string>): string {
+  const verb = status === "success" ? "was" : status === "pending" ? "is being" : "could not be";
+  return `${target} ${verb} ${fenceResults.get(action) ?? "fenced"}.`;
+}

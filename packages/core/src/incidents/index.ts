@@ -3,7 +3,7 @@
 export { eventText } from "./event-text.ts";
 export { closeAfterMs, followIncidents, joinMs, type Step } from "./follow.ts";
 export { isNameless, mainProblem, placeText, rootCauseOf, titleOf, worstFact } from "./headline.ts";
-export { convergenceSentence, failoverClause, periodSentence } from "./history-text.ts";
+export { convergenceSentence, failoverClause, fenceSentence, periodSentence } from "./history-text.ts";
 export {
   type MaintenanceWindow,
   parseWindowDuration,

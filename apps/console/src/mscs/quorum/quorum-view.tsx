@@ -1,6 +1,7 @@
 /** A pair's Quorum tab: votes, the witness connection, fence devices and fence history. */
 
 import { type MscsCluster, notProtected } from "@bulkhead/api/conditions";
+import { fenceSentence } from "@bulkhead/core/incidents";
 import { needsFencing } from "@bulkhead/core/mscs";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Section, SummaryList } from "@bulkhead/ui/page.tsx";
@@ -148,12 +149,7 @@ const deviceColumns: Column<FenceDevice>[] = [
 ];
 
 const fenceColumns: Column<Fence>[] = [
-  {
-    header: "Node",
-    value: (fence) => fence.target,
-    cell: (fence) => <span className="font-medium">{fence.target}</span>,
-  },
-  { header: "Action", value: (fence) => fence.action },
+  { header: "Event", isSentence: true, value: fenceSentence },
   {
     header: "Status",
     value: (fence) => fence.status,
@@ -161,6 +157,7 @@ const fenceColumns: Column<Fence>[] = [
       <State
         role={fence.status === "success" ? "ok" : fence.status === "pending" ? "active" : "bad"}
         word={fence.status}
+        className="capitalize"
       />
     ),
   },

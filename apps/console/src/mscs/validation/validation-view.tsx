@@ -65,7 +65,7 @@ export function ValidationView({ cluster }: PairViewProps) {
           {reports.isPending ? <LoadingSkeleton label="Loading reports" /> : null}
           {open ? <Report report={open} /> : null}
           {reports.data?.length === 0 && !fresh ? (
-            <EmptyState title={`${cluster.name} has not been validated yet`} action={run}>
+            <EmptyState title={`${cluster.name} has not been validated yet`}>
               <p>
                 Validation tests both nodes and the witness. Run it before you rely on the pair and after
                 every change.

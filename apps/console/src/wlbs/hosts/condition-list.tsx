@@ -19,7 +19,7 @@ export function ConditionList({
     <ul aria-label={label} className={cn("grid text-dense", className)}>
       {conditionLines(hosts).map(({ role, word, who }) => (
         <li key={word} className="flex flex-wrap items-center gap-x-1.5">
-          <State role={role} word={word} /> <span className="text-muted">{who}</span>
+          <State role={role} word={word} /> <span className="text-muted">({who})</span>
         </li>
       ))}
     </ul>

@@ -36,7 +36,7 @@ function columnsFor(rule: WlbsRule): Column<RuleOnHost>[] {
         </span>
       ),
     },
-    { header: "Open", value: ({ view }) => view?.openConnections ?? null, align: "right" },
+    { header: "Connections", value: ({ view }) => view?.openConnections ?? null, align: "right" },
   ];
 }
 

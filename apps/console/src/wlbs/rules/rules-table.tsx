@@ -97,7 +97,7 @@ const columns: Column<Row>[] = [
       ),
   },
   {
-    header: "Open",
+    header: "Connections",
     value: ({ hosts }) => sumKnown(hosts.map(({ view }) => view?.openConnections)),
     align: "right",
   },
