@@ -3,7 +3,6 @@
 import { type ServiceAvailability } from "@bulkhead/api";
 import { duration } from "@bulkhead/core/format";
 import { type Availability, availabilityText, historyRanges } from "@bulkhead/core/history";
-import { clsx } from "clsx";
 
 /** Height and pattern distinguish the states without color. */
 const stripClasses = {

@@ -65,7 +65,7 @@ export function OutsideChecks({ service: { id, state, outside }, now }: { servic
           rows={data}
           rowKey={({ observer, target, text }) => `${observer} ${target} ${text}`}
           empty={
-            isOff ? "The fleet file turns outside checks off." : `${service.id} is not checked from outside.`
+            isOff ? "The fleet file turns outside checks off." : "This service is not checked from outside."
           }
         />
       ) : null}

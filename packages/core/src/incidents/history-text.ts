@@ -1,12 +1,11 @@
 /** The entries of a service's, pair's or cluster's history, as sentences that name their subject. Audit events are in `event-text.ts`. */
-import type { StatePeriod } from "../history/periods.ts";
 import type { FailoverRecord } from "../mscs/history/failovers.ts";
-import { serviceSentence } from "../services/service.ts";
+import { type Service, serviceSentence } from "../services/service.ts";
 
 /** For example "web/http was down: no host takes new clients." */
 export function periodSentence(
   id: string,
-  { state, reason }: Pick<StatePeriod, "state" | "reason">,
+  { state, reason }: Pick<Service, "state" | "reason">,
   isOngoing: boolean,
 ): string {
   return serviceSentence({ id, state, reason }, isOngoing ? "is" : "was");
