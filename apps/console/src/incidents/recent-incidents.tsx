@@ -12,7 +12,8 @@ import { fromLast24Hours } from "./incident-text.ts";
 const limit = 100;
 const refreshMs = 5_000;
 
-export function RecentIncidents() {
+/** @param hasProblems Whether the page shows current problems. An old cause beside them could be mistaken for one of theirs. */
+export function RecentIncidents({ hasProblems }: { hasProblems: boolean }) {
   const trpc = useTRPC();
   const now = useNow();
   const list = useQuery(trpc.incidents.list.queryOptions({ limit }, { refetchInterval: refreshMs }));
@@ -22,7 +23,8 @@ export function RecentIncidents() {
   return (
     <p className="text-dense text-muted">
       {plural(past.length, "incident")} resolved in the last 24 hours. The latest ended{" "}
-      <TimeAgo at={last.endedAt} />: {titleOf(last)} <TextLink href={incidentsPath}>View incidents</TextLink>
+      <TimeAgo at={last.endedAt} />
+      {hasProblems ? "." : `: ${titleOf(last)}`} <TextLink href={incidentsPath}>View incidents</TextLink>
     </p>
   );
 }

@@ -43,7 +43,7 @@ export function OverviewPage() {
             <ServiceList services={fleet.services} isStale={link === "broken"} />
           )}
           {isEmpty ? null : <RemainingSteps fleet={fleet} />}
-          <RecentIncidents />
+          <RecentIncidents hasProblems={problems.length > 0} />
         </div>
         <FleetMap fleet={fleet} />
       </div>
