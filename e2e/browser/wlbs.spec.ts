@@ -29,7 +29,9 @@ async function expectResponse(code: string): Promise<void> {
 
 async function allConverged(): Promise<void> {
   await open("hosts");
-  await expect(page.getByRole("list", { name: "State summary" })).toHaveText(/^\s*Serving\s*all hosts\s*$/);
+  await expect(page.getByRole("list", { name: "State summary" })).toHaveText(
+    /^\s*Serving\s*\(all hosts\)\s*$/,
+  );
   await expect(page.getByRole("cell", { name: /^Converged/ })).toHaveCount(3);
 }
 
