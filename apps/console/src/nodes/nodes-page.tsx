@@ -1,7 +1,5 @@
 /** The Machines page: all enrolled nodes with the actions to enroll and update them, or the page of one node. */
-import { machineState } from "@bulkhead/api/conditions";
-import { groupBy } from "@bulkhead/core/fleet";
-import { count } from "@bulkhead/core/format";
+import { machineCounts, machineState } from "@bulkhead/api/conditions";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { EmptyState, LoadingSkeleton, Page } from "@bulkhead/ui/page.tsx";
 import { Plus } from "lucide-react";
@@ -41,7 +39,7 @@ function NodeList() {
   const silent = fleet.nodes.filter(
     ({ name, online }) => !online && machineState(fleet, name).state === "unreachable",
   );
-  const states = groupBy(fleet.nodes, ({ name }) => machineState(fleet, name).word.toLowerCase());
+  const states = fleet.nodes.map(({ name }) => machineState(fleet, name));
   const open = () => goTo("/machines?enrol");
   const enrollButton = (
     <ActionButton needs="enrol" variant="primary" onClick={open}>
@@ -51,11 +49,7 @@ function NodeList() {
   return (
     <Page
       title="Machines"
-      state={
-        <span className="text-muted">
-          {[...states].map(([word, { length }]) => `${count(length)} ${word}`).join(", ")}
-        </span>
-      }
+      state={<span className="text-muted">{machineCounts(states)}</span>}
       actions={
         fleet.nodes.length > 0 ? (
           <>

@@ -1,7 +1,6 @@
-/** Tabs implemented as links. Each has its own URL and shows an indicator if it needs attention. */
+/** Tabs implemented as links. Each has its own URL and shows an indicator if it needs attention. They wrap on a phone. */
 import { cn } from "@bulkhead/ui/cn.ts";
 import { StateIcon, type StateRole } from "@bulkhead/ui/state.tsx";
-import { useEffect, useRef } from "react";
 import { Link } from "../link.tsx";
 
 const indicatorLabels: Partial<Record<StateRole, string>> = {
@@ -22,16 +21,9 @@ export interface ViewTab {
 
 /** @param here The ID of the current tab. */
 export function ViewTabs({ label, tabs, here }: { label: string; tabs: readonly ViewTab[]; here: string }) {
-  const nav = useRef<HTMLElement>(null);
-  // Tabs scroll horizontally on narrow screens, so keep the current one in view.
-  // biome-ignore lint/correctness/useExhaustiveDependencies: this must rerun when the tab changes.
-  useEffect(() => {
-    const link = nav.current?.querySelector<HTMLElement>("[aria-current]");
-    if (nav.current && link) nav.current.scrollLeft = link.offsetLeft - nav.current.clientWidth / 3;
-  }, [here]);
   return (
-    <nav ref={nav} aria-label={label} className="relative -mb-2 min-w-0 overflow-x-auto border-b">
-      <ul className="flex w-max gap-x-1">
+    <nav aria-label={label} className="-mb-2 min-w-0 border-b">
+      <ul className="flex flex-wrap gap-x-1">
         {tabs.map((tab) => (
           <li key={tab.id}>
             <Link
@@ -39,7 +31,7 @@ export function ViewTabs({ label, tabs, here }: { label: string; tabs: readonly 
               scroll={false}
               aria-current={tab.id === here ? "page" : undefined}
               className={cn(
-                "relative -mb-px flex h-9 items-center border-b-2 border-transparent px-3.5 text-dense text-muted hover:text-text focus-visible:-outline-offset-2",
+                "relative -mb-px flex h-9 items-center border-b-2 border-transparent px-2.5 text-dense sm:px-3.5 text-muted hover:text-text focus-visible:-outline-offset-2",
                 tab.id === here && "border-text font-medium text-text",
               )}
             >
@@ -58,7 +50,7 @@ function Indicator({ role }: { role: StateRole | undefined }) {
   const word = role ? indicatorLabels[role] : undefined;
   if (!role || !word) return null;
   return (
-    <span className="absolute top-1 right-0.5 inline-flex">
+    <span className="absolute top-1 -right-0.5 sm:right-0.5 inline-flex">
       <StateIcon role={role} className="size-3!" />
       <span className="sr-only">{word}</span>
     </span>

@@ -36,7 +36,7 @@ function columnsFor(rule: WlbsRule): Column<RuleOnHost>[] {
         </span>
       ),
     },
-    { header: "Open", value: ({ view }) => view?.openConnections ?? null, align: "right" },
+    { header: "Connections", value: ({ view }) => view?.openConnections ?? null, align: "right" },
   ];
 }
 
@@ -46,7 +46,7 @@ export function RuleHosts({ cluster, rule, onAction, onQuery }: ViewProps & { ru
     header: "",
     cell: ({ host }) => <RuleMenu scope={{ cluster, rule, host }} onAction={onAction} onQuery={onQuery} />,
     align: "right",
-    className: "sticky right-0 bg-inherit",
+    isMenu: true,
   };
   return (
     <DataTable
