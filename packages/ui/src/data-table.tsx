@@ -24,6 +24,8 @@ export interface Column<Row> {
   cell?: (row: Row) => ReactNode;
   /** Searched and exported, but not shown. */
   isHidden?: boolean;
+  /** The header in the CSV export, whose released columns must stay. Null leaves the column out. */
+  csvHeader?: string | null;
   /** On a phone, the cell has no label and leads its card, at full width. */
   isSentence?: boolean;
   /** The row's menu button. It stays in view while a table scrolls, and is in the corner of a card. */
@@ -230,11 +232,15 @@ function plainText(value: string | number | null | undefined): string {
 }
 
 function ExportButton<Row>({ label, columns, rows }: DataTableProps<Row>) {
-  const exported = columns.filter((column) => column.value);
+  const exported = columns.filter((column) => column.value && column.csvHeader !== null);
   const save = () => {
     const lines = rows.map((row) => exported.map((column) => column.value?.(row) ?? null));
     const name = `${label.toLowerCase().replaceAll(/[^a-z0-9]+/g, "-")}.csv`;
-    downloadText(name, csvText([exported.map((column) => column.header), ...lines]), "text/csv");
+    downloadText(
+      name,
+      csvText([exported.map((column) => column.csvHeader ?? column.header), ...lines]),
+      "text/csv",
+    );
   };
   return (
     <button

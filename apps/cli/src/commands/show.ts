@@ -63,12 +63,9 @@ async function showService(session: Session, fleet: FleetSnapshot, object: Fleet
 }
 
 function workerTable(nodes: Service["nodes"]): string {
-  // Scripts know the released word for a host that is ready to take over.
-  const roleOf = (one: Service["nodes"][number]): string =>
-    !isTerminal() && one.health === "works" && one.share === 0 ? "standby" : workerRole(one).toLowerCase();
   return table(
     ["host", "role", "details"],
-    nodes.map((one) => [one.node, roleOf(one), one.detail ?? ""]),
+    nodes.map((one) => [one.node, workerRole(one).toLowerCase(), one.detail ?? ""]),
   );
 }
 

@@ -27,6 +27,7 @@ const columnsFor = (sentenceOf: (row: Row) => string): Column<Row>[] => [
   },
   {
     header: "Type",
+    csvHeader: "Event",
     value: (row) => ("kind" in row ? markerLabel(row) : stateLabels[row.state].word),
     cell: (row) =>
       "kind" in row ? (
@@ -45,7 +46,13 @@ const columnsFor = (sentenceOf: (row: Row) => string): Column<Row>[] => [
     value: (row) => ("kind" in row ? null : (row.to - row.from) / 1000),
     cell: (row) => ("kind" in row ? "" : duration(row.to - row.from)),
   },
-  { header: "Event", className: "w-full min-w-64", isSentence: true, value: sentenceOf },
+  {
+    header: "Event",
+    csvHeader: "Details",
+    className: "w-full min-w-64",
+    isSentence: true,
+    value: sentenceOf,
+  },
 ];
 
 interface EventTableProps {

@@ -31,6 +31,7 @@ function columnsFor(pair: string, onChoose: (id: string) => void): Column<Failov
     },
     {
       header: "Event",
+      csvHeader: null,
       isSentence: true,
       value: (record) => `${sentenceOf(record)} ${record.detail}`,
       cell: (record) => (

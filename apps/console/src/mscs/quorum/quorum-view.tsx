@@ -149,7 +149,9 @@ const deviceColumns: Column<FenceDevice>[] = [
 ];
 
 const fenceColumns: Column<Fence>[] = [
-  { header: "Event", isSentence: true, value: fenceSentence },
+  { header: "Event", csvHeader: null, isSentence: true, value: fenceSentence },
+  { header: "Node", value: (fence) => fence.target, isHidden: true },
+  { header: "Action", value: (fence) => fence.action, isHidden: true },
   {
     header: "Status",
     value: (fence) => fence.status,

@@ -29,6 +29,7 @@ function columnsFor(cluster: string, nameOf: NameOf): Column<HistoryRow>[] {
     },
     {
       header: "Event",
+      csvHeader: null,
       isSentence: true,
       value: ({ record, isSuperseded, durationMs }) =>
         convergenceSentence(
@@ -46,6 +47,7 @@ function columnsFor(cluster: string, nameOf: NameOf): Column<HistoryRow>[] {
     },
     {
       header: "Host",
+      csvHeader: "Started by",
       value: ({ record }) => (record.initiator === 0 ? null : nameOf(record.initiator)),
       cell: ({ record }) => <Initiator hostId={record.initiator} nameOf={nameOf} />,
     },

@@ -98,6 +98,7 @@ const columns: Column<Row>[] = [
   },
   {
     header: "Connections",
+    csvHeader: "Open",
     value: ({ hosts }) => sumKnown(hosts.map(({ view }) => view?.openConnections)),
     align: "right",
   },
