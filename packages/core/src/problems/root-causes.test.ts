@@ -28,6 +28,17 @@ it.each([
   expect(withRootCauses([standby, other]).map(({ rootCause }) => rootCause)).toEqual([undefined, undefined]);
 });
 
+it.each([
+  [["web-1"], ["host-lost"]],
+  [
+    ["web-1", "web-3"],
+    ["alone", "host-lost"],
+  ],
+])("a lost host explains the silence around %j only if no other host is left", (nodes, roots) => {
+  const problems = [problem("alone", { nodes }), problem("host-lost", { nodes: ["web-2"] })];
+  expect(byRootCause(withRootCauses(problems)).map(({ root }) => root.code)).toEqual(roots);
+});
+
 it("shows an effect whose cause is not in the list", () => {
   expect(byRootCause(withRootCauses([standby, disk({})]).slice(0, 1))).toMatchObject([
     { root: standby, effects: [] },

@@ -8,9 +8,11 @@ interface Explanation {
   /** Within the same place, and about the same node. */
   effects: readonly ProblemCode[];
   isCause?(problem: Problem): boolean;
+  /** The effect is about the one host that misses the cause's node. */
+  isSeenByPeer?: true;
 }
 
-/** No effect is also a cause, so a link always leads to a root. */
+/** A cause can be an effect too, but the links form no cycle. */
 const explanations: readonly Explanation[] = [
   {
     causes: ["disk-nearly-full", "disk-stalled"],
@@ -31,6 +33,7 @@ const explanations: readonly Explanation[] = [
     causes: ["no-interface", "no-dedicated-ip", "interface-is-port", "media-disconnected"],
     effects: ["host-lost", "host-converging", "no-lease"],
   },
+  { causes: ["host-lost"], effects: ["alone"], isSeenByPeer: true },
 ];
 
 const nodesOf = ({ nodes, concerns }: Problem): readonly string[] =>
@@ -40,14 +43,14 @@ export function withRootCauses(problems: readonly Problem[]): Problem[] {
   const byPlace = groupBy(problems, ({ place }) => placeId(place));
   const linked = problems.map((problem) => {
     const nodes = nodesOf(problem);
-    const explains = ({ causes, effects, isCause }: Explanation, other: Problem): boolean =>
+    const explains = ({ causes, effects, isCause, isSeenByPeer }: Explanation, other: Problem): boolean =>
       effects.includes(problem.code) &&
       causes.includes(other.code) &&
       (isCause?.(other) ?? true) &&
       // An alert must not hide behind a problem that alerts nobody.
       (!other.isPlanned || problem.isPlanned === true) &&
       nodes.length > 0 &&
-      nodes.every((node) => nodesOf(other).includes(node));
+      (isSeenByPeer ? nodes.length === 1 : nodes.every((node) => nodesOf(other).includes(node)));
     const cause = byPlace
       .get(placeId(problem.place))
       ?.find((other) => explanations.some((each) => explains(each, other)));

@@ -22,6 +22,8 @@ export interface TrackedService {
   changedAt: number;
   /** When it was last down, off or unknown. An outage can be backdated this far. */
   servedSince: number;
+  /** The start of the outage that the latest change has ended. */
+  endedOutageSince?: number | undefined;
   /** When a verdict that does not count yet was first seen. Call `track` again soon while this is set. */
   heldSince: number | null;
 }
@@ -114,7 +116,10 @@ function enter(result: Result, observation: Observation, { status, startedAt }: 
   const at = Math.max(changedAt, seenAt);
   const servedSince = servesAny(previous) ? result.tracked.servedSince : at;
   // If a server fails on all hosts, their probes notice one after another, and the first reports look like lost redundancy.
-  const beganAt = status.state === "down" && !status.isPlanned ? Math.max(servedSince, seenAt) : at;
+  const estimate = status.state === "down" && !status.isPlanned ? Math.max(servedSince, seenAt) : at;
+  // An outage that is backdated to the end of the previous one continues it, as when the evidence passes from observers to Pacemaker.
+  const { endedOutageSince } = result.tracked;
+  const beganAt = status.state === "down" && at === changedAt ? (endedOutageSince ?? estimate) : estimate;
   const isSame = previous.state === status.state && previous.affectsClients === status.affectsClients;
   const service = serviceOf(observation, status, {
     since: isSame ? previous.since : beganAt,
@@ -129,7 +134,14 @@ function enter(result: Result, observation: Observation, { status, startedAt }: 
     previous.isPlanned !== status.isPlanned ||
     previous.isNew !== service.isNew;
   if (isChange) result.changes.push({ id: service.id, at, service, previous });
-  result.tracked = { service, changedAt: isChange ? at : changedAt, servedSince, heldSince: null };
+  const ended = previous.state === "down" && !isSame ? previous.since : undefined;
+  result.tracked = {
+    service,
+    changedAt: isChange ? at : changedAt,
+    servedSince,
+    endedOutageSince: isChange && at > changedAt ? ended : (ended ?? endedOutageSince),
+    heldSince: null,
+  };
 }
 
 function servesAny({ state }: ServiceStatus): boolean {
