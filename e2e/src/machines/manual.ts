@@ -51,7 +51,7 @@ const executed = new Set<string>();
 const controllerInstallation = /^(npm run package|apt-get install .*\.\/|bulkhead server )/;
 
 /** `first-site.long.test.ts` and the tests in `src/manual` cover these. */
-const guidedSetup = / --role |^bulkhead (init|database |show |logs |alerts add |nodes$|export$)/;
+const guidedSetup = / --role |^bulkhead (init|database |show |logs |alerts |nodes$|export$)/;
 
 /** Commands for the replicated database. `production.long.test.ts` covers them. */
 export const databaseCommands = /postgres|^psql | mscs show /;

@@ -37,7 +37,7 @@ export async function inConsole(use: (page: Page) => Promise<void>): Promise<voi
     ],
   });
   try {
-    const viewport = { width: 1280, height: 800 };
+    const viewport = { width: 1280, height: 720 };
     const page = await browser.newPage({ baseURL: origin, viewport, ignoreHTTPSErrors: true });
     await page.goto(link);
     await page.getByLabel("Email address").fill("admin@example.org");

@@ -1,11 +1,18 @@
 /** The faults that the manual shows on the example site. */
+import { setTimeout as pause } from "node:timers/promises";
 import type { Page } from "@playwright/test";
-import { owner, servedBy, snapshot, waitForHealthyPair } from "../fleet.ts";
+import { owner, servedBy, snapshot, steadyTraffic, waitForHealthyPair } from "../fleet.ts";
 import { pair, sh, witness } from "../machines/first-site.ts";
 import { lab, until } from "../system.ts";
 import { screenshot } from "./browser.ts";
 import { showOutputs } from "./outputs.ts";
 import { healthySite, onController } from "./site.ts";
+
+/** Shows the fleet as an admin finds it after an alert, and not in the first seconds of a fault. */
+async function showLater(state: string): Promise<void> {
+  await pause(20_000);
+  await showOutputs(state, onController);
+}
 
 const waitForProblem = (code: string): Promise<unknown> =>
   until(`the problem ${code}`, async () => {
@@ -23,11 +30,13 @@ const waitForState = (id: string, state: string): Promise<unknown> =>
   });
 
 export async function loseWebHost(page: Page): Promise<void> {
+  await steadyTraffic("start");
   await lab({ verb: "kill", node: "web-2" });
   await until("web-1 to serve alone", () => servedBy(["web-1"]));
   await waitForProblem("host-lost");
-  await screenshot(page, { path: "/", text: /web-2/, file: "docs/overview.png" });
-  await showOutputs("web-2-off", onController);
+  await showLater("web-2-off");
+  await screenshot(page, { path: "/", text: /Last 24 hours.*%.*%/, file: "docs/overview.png" });
+  await steadyTraffic("stop");
   await lab({ verb: "heal", node: "web-2" });
   await healthySite();
 }
@@ -36,7 +45,7 @@ export async function losePrimary(): Promise<void> {
   await lab({ verb: "kill", node: "db-1" });
   await until("db-2 to take over", async () => ((await owner()) === "db-2" ? true : null));
   await waitForState("data/sql", "degraded");
-  await showOutputs("primary-off", onController);
+  await showLater("primary-off");
   await lab({ verb: "heal", node: "db-1" });
   await waitForHealthyPair();
   await waitForState("data/sql", "up");
@@ -49,7 +58,7 @@ export async function loseWitness(): Promise<void> {
   const units = "bulkhead-agent corosync-qnetd bulkhead-terms";
   await sh(witness, `systemctl stop ${units}`);
   await waitForProblem("not-protected");
-  await showOutputs("witness-off", onController);
+  await showLater("witness-off");
   await sh(witness, `systemctl start ${units}`);
   await healthySite();
 }
@@ -57,7 +66,7 @@ export async function loseWitness(): Promise<void> {
 export async function loseBothNodes(): Promise<void> {
   await Promise.all(pair.map((node) => lab({ verb: "kill", node })));
   await waitForState("data/sql", "down");
-  await showOutputs("both-off", onController);
+  await showLater("both-off");
   await Promise.all(pair.map((node) => lab({ verb: "heal", node })));
   await healthySite();
 }

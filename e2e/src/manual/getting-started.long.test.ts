@@ -2,17 +2,13 @@
 import { it } from "vitest";
 import { inConsole } from "./browser.ts";
 import { loseBothNodes, losePrimary, loseWebHost, loseWitness } from "./faults.ts";
-import { showOutputs } from "./outputs.ts";
-import { deploySite, enrollMachines, healthySite, onController, useBareMachines } from "./site.ts";
+import { deploySite, enrollMachines, prepareForProduction, useBareMachines } from "./site.ts";
 
 useBareMachines();
 
 it("install.md enrolls the machines", enrollMachines);
 it("first-site.md deploys the site", deploySite);
-it("production.md makes it ready", async () => {
-  await showOutputs("deployed", onController);
-  await healthySite();
-});
+it("production.md makes it ready", prepareForProduction);
 it("a web host loses power", () => inConsole(loseWebHost));
 it("the primary loses power", losePrimary);
 it("the witness stops", loseWitness);

@@ -13,6 +13,7 @@ import {
   healthySite,
   onController,
   spare,
+  startWebhook,
   useBareMachines,
 } from "./site.ts";
 
@@ -22,7 +23,8 @@ it("sets up the site", async () => {
   await enrollMachines();
   await deploySite();
   await runOn(controller, command(/ database backup /));
-  await onController({ command: command(/ alerts add /) });
+  await startWebhook();
+  await onController({ command: `${command(/ alerts add /)}\n${command(/ alerts test /)}` });
   await enroll(spare, "front", await runOn(controller, "bulkhead nodes token --role front"));
   await waitUntilOnline([spare]);
   await healthySite();

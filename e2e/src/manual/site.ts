@@ -18,11 +18,10 @@ export const controller = witness;
 export const spare = "web-3";
 const siteName = "shop.example.org";
 
-/** The lab's addresses and names, and those that the manual uses for them. */
+/** The lab's addresses and names, and those that the manual uses for them. Equal lengths keep a table aligned. */
 const examples = [
   ["10.77.0.", "192.0.2."],
-  [`${controller}:7700`, "bulkhead.example.org:7700"],
-  ["http://127.0.0.1:9/", "https://hooks.example.org/"],
+  ["http://127.0.0.1:9099/abc/", "https://hooks.example.org/"],
 ] as const;
 
 const asExample = ({ code, screen }: Screen): Screen => ({
@@ -118,6 +117,24 @@ export async function deploySite(): Promise<void> {
   );
   await healthySite();
   await showOutputs("fleet-file", onController);
+}
+
+/** Follows the rest of first-site.md, and production.md. */
+export async function prepareForProduction(): Promise<void> {
+  await startWebhook();
+  await showOutputs("deployed", async (block) => {
+    // A reader is slower than the timer of the controller's first backup.
+    if (block.command === "bulkhead doctor")
+      await until("a backup", () => sh(controller, "ls /var/backups/bulkhead/*.backup"), 240_000);
+    return await onController(block);
+  });
+  await healthySite();
+}
+
+export async function startWebhook(): Promise<void> {
+  const program = "require('http').createServer((_, response) => response.end()).listen(9099, '127.0.0.1')";
+  await sh(controller, `systemd-run /run/lab/node -e "${program}"`);
+  await until("the webhook", () => sh(controller, "curl -fsS http://127.0.0.1:9099/"));
 }
 
 /** Resolves when both services are up, with db-1 as the primary. */
