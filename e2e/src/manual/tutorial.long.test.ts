@@ -2,7 +2,7 @@
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { afterAll, it } from "vitest";
+import { afterAll, expect, it } from "vitest";
 import { restoreLab } from "../fleet.ts";
 import { Background } from "../machines/background.ts";
 import { checkout } from "../machines/manual.ts";
@@ -24,6 +24,7 @@ it("npm start brings up the lab", async () => {
     .replaceAll(` --data ${data}`, "")
     .replaceAll(data, "/root/bulkhead/.bulkhead")
     .replaceAll(`:${port}`, ":7700");
+  expect(screen).not.toContain("Warning");
   await showOutputs("npm-start", async () => ({ code: 0, screen }));
 });
 
