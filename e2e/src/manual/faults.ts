@@ -1,10 +1,8 @@
 /** The faults that the manual shows on the example site. */
 import { setTimeout as pause } from "node:timers/promises";
-import type { Page } from "@playwright/test";
-import { owner, servedBy, snapshot, steadyTraffic, waitForHealthyPair } from "../fleet.ts";
+import { owner, servedBy, snapshot, waitForHealthyPair } from "../fleet.ts";
 import { pair, sh, witness } from "../machines/first-site.ts";
 import { lab, until } from "../system.ts";
-import { screenshot } from "./browser.ts";
 import { showOutputs } from "./outputs.ts";
 import { healthySite, onController } from "./site.ts";
 
@@ -29,14 +27,11 @@ const waitForState = (id: string, state: string): Promise<unknown> =>
     return service;
   });
 
-export async function loseWebHost(page: Page): Promise<void> {
-  await steadyTraffic("start");
+export async function loseWebHost(): Promise<void> {
   await lab({ verb: "kill", node: "web-2" });
   await until("web-1 to serve alone", () => servedBy(["web-1"]));
   await waitForProblem("host-lost");
   await showLater("web-2-off");
-  await screenshot(page, { path: "/", text: /Last 24 hours.*%.*%/, file: "docs/overview.png" });
-  await steadyTraffic("stop");
   await lab({ verb: "heal", node: "web-2" });
   await healthySite();
 }

@@ -1,6 +1,5 @@
 /** Follows the getting-started pages on bare machines, and then runs the commands that the manual shows during faults. */
 import { it } from "vitest";
-import { inConsole } from "./browser.ts";
 import { loseBothNodes, losePrimary, loseWebHost, loseWitness } from "./faults.ts";
 import { deploySite, enrollMachines, prepareForProduction, useBareMachines } from "./site.ts";
 
@@ -9,7 +8,7 @@ useBareMachines();
 it("install.md enrolls the machines", enrollMachines);
 it("first-site.md deploys the site", deploySite);
 it("production.md makes it ready", prepareForProduction);
-it("a web host loses power", () => inConsole(loseWebHost));
+it("a web host loses power", loseWebHost);
 it("the primary loses power", losePrimary);
 it("the witness stops", loseWitness);
 it("both database nodes lose power", loseBothNodes);

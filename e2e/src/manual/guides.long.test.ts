@@ -3,7 +3,7 @@ import { it } from "vitest";
 import { runOn } from "../machines/installed.ts";
 import { command } from "../machines/manual.ts";
 import { waitUntilOnline } from "../machines/steps.ts";
-import { inConsole, screenshot } from "./browser.ts";
+import { screenshot } from "./browser.ts";
 import { pagesWith, showOutputs } from "./outputs.ts";
 import {
   controller,
@@ -16,6 +16,7 @@ import {
   startWebhook,
   useBareMachines,
 } from "./site.ts";
+import { inSiteConsole } from "./site-console.ts";
 
 useBareMachines();
 
@@ -31,7 +32,7 @@ it("sets up the site", async () => {
 });
 
 it("shows the database in the console", () =>
-  inConsole((page) =>
+  inSiteConsole((page) =>
     screenshot(page, {
       path: "/services?id=data%2Fsql",
       text: /db-2, synchronous/,

@@ -1,4 +1,4 @@
-/** Follows the tutorial and the README against the lab of `npm start`. */
+/** Follows the tutorial against the lab of `npm start`, and takes the README's screenshot. */
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -7,7 +7,8 @@ import { restoreLab } from "../fleet.ts";
 import { Background } from "../machines/background.ts";
 import { checkout } from "../machines/manual.ts";
 import { data, url } from "../system.ts";
-import { pagesWith, showOutputs } from "./outputs.ts";
+import { inConsole, screenshot } from "./browser.ts";
+import { showOutputs } from "./outputs.ts";
 import { typeHere } from "./terminal.ts";
 
 /** The time in which a reader goes on to the next command. */
@@ -28,18 +29,20 @@ it("npm start brings up the lab", async () => {
   await showOutputs("npm-start", async () => ({ code: 0, screen }));
 });
 
-it.each(pagesWith("lab"))("%s", async (page) => {
+it("the tutorial's commands work", async () => {
   await restoreLab();
+  const [link = ""] = /http\S+setup\S+/.exec(start.output) ?? [];
   // The tutorial writes a fleet file, which must not end up in the checkout.
   const directory = mkdtempSync(join(data, "reader-"));
   const npx = `npx() { shift; ${process.execPath} ${checkout}/apps/cli/bin/bulkhead.mjs --data ${data} "$@"; }`;
-  await showOutputs(
-    "lab",
-    async ({ command }) => {
+  await inConsole({ link, port: Number(port) }, (page) =>
+    showOutputs("lab", async ({ command }) => {
       const result = await typeHere(`${npx}; cd ${directory}; set -e\n${command}`);
       await pause(readingMs);
+      // web-2 is off at this step.
+      if (command.endsWith("lab traffic"))
+        await screenshot(page, { path: "/", text: /no data\s*\d/, file: "docs/overview.png" });
       return result;
-    },
-    [page],
+    }),
   );
 });

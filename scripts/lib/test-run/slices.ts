@@ -157,6 +157,8 @@ const integrationSlices = [
   }),
 );
 
+const headlessBrowser: Programs = { "chromium-headless-shell": "chromium-headless-shell" };
+
 const replicatedLab = { folder: "replicated", pairs: "replicated" };
 const plannedLab = { folder: "planned", pairs: "replicated" };
 const postgresqlLab = { folder: "postgresql", pairs: "replicated" };
@@ -372,22 +374,23 @@ export const slices: readonly Slice[] = [
     folder: "manual",
     files: ["tutorial.long"],
     sharesData: true,
+    programs: headlessBrowser,
   }),
   slice("manual-getting-started", "The same for the getting-started pages and for faults", {
     folder: "manual",
     files: ["getting-started.long"],
-    programs: { ...systemBuilder, "chromium-headless-shell": "chromium-headless-shell" },
+    programs: systemBuilder,
   }),
   slice("manual-guides", "The same for the guides", {
     folder: "manual",
     files: ["guides.long"],
-    programs: { ...systemBuilder, "chromium-headless-shell": "chromium-headless-shell" },
+    programs: { ...systemBuilder, ...headlessBrowser },
   }),
   slice("database-page", "A database's page in the console", {
     folder: "replicated",
     files: ["database-page"],
     pairs: "replicated",
-    programs: { pgbackrest: "pgbackrest", "chromium-headless-shell": "chromium-headless-shell" },
+    programs: { pgbackrest: "pgbackrest", ...headlessBrowser },
   }),
   {
     name: "console-first-site",
