@@ -46,12 +46,11 @@ export function withOutput(page: string, at: number, output: string): string {
   const all = output.replaceAll(/^\n+|\s+$/g, "").split("\n");
   const lines = all.slice(start, end);
   if (lines.length < all.length) lines.splice(start < 0 ? 0 : lines.length, 0, "...");
-  let count = 0;
-  return page.replaceAll(marked, (block, indent: string, marker: string, language: string) =>
-    count++ === at
-      ? [`<!-- output: ${marker} -->`, `\`\`\`${language}`, ...lines, "```"]
-          .map((line) => (line === "" ? line : indent + line))
-          .join("\n")
-      : block,
-  );
+  const found = [...page.matchAll(marked)][at];
+  if (!found) throw new Error(`The page has no output block number ${at}.`);
+  const [old, indent = "", marker, language] = found;
+  const block = [`<!-- output: ${marker} -->`, `\`\`\`${language}`, ...lines, "```"]
+    .map((line) => (line === "" ? line : indent + line))
+    .join("\n");
+  return page.slice(0, found.index) + block + page.slice(found.index + old.length);
 }
