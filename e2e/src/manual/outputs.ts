@@ -1,5 +1,6 @@
 /** Runs the commands of the manual's output blocks. With BULKHEAD_RENEW_MANUAL=1, their output replaces what the pages show. */
 import { globSync, readFileSync, writeFileSync } from "node:fs";
+import { release } from "node:os";
 import { join } from "node:path";
 import { expect } from "vitest";
 import { checkout } from "../machines/manual.ts";
@@ -17,9 +18,10 @@ export const pagesWith = (state: string): string[] =>
     .filter((page) => outputBlocksOf(read(page)).some((block) => block.state === state))
     .sort();
 
-/** Removes a run's secrets. */
+/** Removes a run's secrets, and the name of this machine's kernel build. */
 const withoutSecrets = (screen: string): string =>
   screen
+    .replaceAll(release(), release().replace(/-.*/, ""))
     .replaceAll(/\bbh1\.[\w.-]+/g, "bh1.…")
     .replaceAll(/(postgresql:\/\/\w+:)[^@\s]+@/g, "$1PASSWORD@")
     .replaceAll(/([#?&]token=)[\w.-]+/g, "$1…")
