@@ -6,7 +6,11 @@ import { type TrackedService, track } from "./track.ts";
 
 const identity = { id: "data/sql", tier: "mscs", cluster: "data", name: "sql", title: "sql" } as const;
 const message = say("no-weight");
-const [serving, failing, unsure] = [up("serving", message), down("node-lost", message), unknown("no-report", message)];
+const [serving, failing, unsure] = [
+  up("serving", message),
+  down("node-lost", message),
+  unknown("no-report", message),
+];
 
 function lastOutageAfter(...steps: [now: number, status: Status, more?: Partial<Verdict>][]) {
   let tracked: TrackedService | null = null;
