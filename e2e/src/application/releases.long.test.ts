@@ -46,8 +46,9 @@ it("moves in by every step of the guide", async () => {
   await startUsers();
 });
 
+const durations: number[] = [];
+
 it("releases ten versions without a failed request", async () => {
-  const durations: number[] = [];
   await withoutErrors(async () => {
     for (let minor = 1; minor <= 10; minor += 1) {
       const version = `1.${minor}`;
@@ -60,7 +61,6 @@ it("releases ten versions without a failed request", async () => {
   });
   expect(new Set((await everyUserDoes("read")).map(({ version }) => version))).toEqual(new Set(["1.10"]));
   console.log(`Without the script's own time, the releases took ${durations.map(seconds).join(", ")}.`);
-  expect(Math.max(...durations)).toBeLessThan(60_000);
   expect(overlaps()).toEqual([]);
 }, 900_000);
 
@@ -105,4 +105,10 @@ it("names a host that missed a release, and lets it catch up", async () => {
   await expectNothingLost();
   expect(overlaps()).toEqual([]);
   expect([...guide.unused]).toEqual([]);
+});
+
+// This comes last, because the first failure ends the run.
+it("has taken under 60 s for each of the ten releases, plus the script's own time", () => {
+  expect(durations).toHaveLength(10);
+  expect(Math.max(...durations)).toBeLessThan(60_000);
 });
