@@ -2,10 +2,10 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { typed } from "../databases/site.ts";
-import { waitUntilOffline, webHosts } from "../fleet.ts";
+import { servedBy, waitUntilOffline, webHosts } from "../fleet.ts";
 import { sharedFile } from "../machines/installed.ts";
 import { waitUntilOnline } from "../machines/steps.ts";
-import { lab } from "../system.ts";
+import { lab, until } from "../system.ts";
 import { asRoot, controller, guide, oldServer, publish, rowsOf, useOldSite } from "./machines.ts";
 import {
   addWorker,
@@ -96,6 +96,8 @@ it("names a host that missed a release, and lets it catch up", async () => {
   await expect.poll(() => problems("version-differs"), slowly).toMatchObject([{ nodes: ["web-2"] }]);
   await waitUntilOnline(["web-2"]);
   await typed("bulkhead wlbs start web:web-2");
+  await until("web-2 to serve its old version", () => servedBy(webHosts));
+  expect(await versions()).toEqual(["2.2", "2.1", "2.2"]);
   await withoutErrors(() => typed("bulkhead release web --yes"));
   expect(await versions()).toEqual(["2.2", "2.2", "2.2"]);
   await expect.poll(() => problems("version-differs"), slowly).toEqual([]);
