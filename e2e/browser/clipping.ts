@@ -17,7 +17,7 @@ const findClipped = `(() => {
     if (text.width === 0) continue;
     for (let box = parent; box; box = box.parentElement) {
       const style = getComputedStyle(box);
-      // Outside a table, an ellipsis shows that a text was shortened on purpose.
+      // Outside a table, an ellipsis marks text that was shortened on purpose.
       if (style.textOverflow === "ellipsis" && !box.closest("table")) break;
       if (style.overflowX === "visible" && !box.matches("html, td, th")) continue;
       const { left, right } = box.getBoundingClientRect();

@@ -4,6 +4,7 @@ import { clippedContent } from "./clipping.ts";
 import { reportFault } from "./fake-fleet.ts";
 import { hasLab, signIn } from "./session.ts";
 
+// The tests set faults on the fake agents, which a lab lacks. CI runs them in the part `forms`.
 test.skip(hasLab, "needs the fake agents");
 test.describe.configure({ timeout: 240_000 });
 

@@ -26,7 +26,7 @@ export interface Column<Row> {
   isHidden?: boolean;
   /** The header in the CSV export, whose released columns must stay. Null leaves the column out. */
   csvHeader?: string | null;
-  /** On a phone, the cell has no label and leads its card, at full width. */
+  /** On a phone, the cell is shown first in its row, at full width and without a label. */
   isSentence?: boolean;
   /** The row's menu button. It stays in view while a table scrolls, and is in the corner of a card. */
   isMenu?: boolean;
