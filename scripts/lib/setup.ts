@@ -33,7 +33,8 @@ export async function setUpPackages(): Promise<void> {
     await step("Install npm packages", () => installPackages(onStart));
     writeStamp("packages", lock);
   });
-  if (fs.existsSync(downloadDir) && pinnedNode() !== null)
+  // A command that runs on the downloaded Node may start it again, so the next command removes it.
+  if (fs.existsSync(downloadDir) && !process.execPath.startsWith(downloadDir) && pinnedNode() !== null)
     fs.rmSync(downloadDir, { recursive: true, force: true });
 }
 
