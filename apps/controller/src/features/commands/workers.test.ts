@@ -77,7 +77,7 @@ it("shows the worker and its log, without a port", async () => {
     out: expect.stringMatching(/web\/jobs \(worker\) +up .*running on web-1\n/),
   });
   const { out } = await run(["show", "web/jobs"]);
-  expect(out).toMatch(/Unit: jobs.service\n.*\nweb-1 +running\s+web-2 +standby/);
+  expect(out).toMatch(/Unit: jobs.service\n.*\nweb-1 +running\s+web-2 +ready to take over/);
   expect(out).not.toMatch(/port|outside/i);
   expect((await worker())?.uses).toEqual(["web/http"]);
   expect((await run(["logs", "web/jobs"])).out).toContain("job done on web-1");
