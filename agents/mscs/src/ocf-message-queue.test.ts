@@ -1,7 +1,7 @@
 /** Runs `ocf:bulkhead:message-queue` with a real Mosquitto in a temporary directory. */
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { connect, createServer } from "node:net";
+import { connect, createServer, type Socket } from "node:net";
 import { join } from "node:path";
 import { parseXml } from "@bulkhead/pacemaker";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -15,6 +15,17 @@ function freePort(): Promise<number> {
       const address = server.address();
       server.close(() => resolve(typeof address === "object" && address !== null ? address.port : 0));
     });
+  });
+}
+
+/** Logs in as an anonymous MQTT client. Resolves with null if the broker hangs up instead of answering. */
+function logIn(port: number): Promise<Socket | null> {
+  return new Promise((resolve) => {
+    const client = connect(port, "127.0.0.1");
+    client.once("data", () => resolve(client));
+    client.once("close", () => resolve(null));
+    client.on("error", () => undefined);
+    client.write(Buffer.from("100c00044d5154540402003c0000", "hex"));
   });
 }
 
@@ -67,12 +78,15 @@ describe.skipIf(!canRun)("ocf:bulkhead:message-queue with mosquitto", () => {
     await runOcf("message-queue", "start", { parameters, filesMax: 20 });
     const first = pid();
     expect((await runAction("monitor", {}, 10)).code).toBe(0);
-    // More clients than the broker has file descriptors for.
-    const clients = Array.from({ length: 20 }, () => connect(Number(parameters["port"]), "127.0.0.1"));
-    for (const client of clients) client.on("error", () => undefined);
-    await expect.poll(async () => (await runAction("monitor", {}, 10)).code).toBe(190);
-    expect((await runAction("monitor", {}, 10)).reason).toContain("is alive, but hung up");
-    for (const client of clients) client.destroy();
+    // More clients than the broker has file descriptors for. In a burst, it could refuse the last ones before it frees that check's descriptor.
+    const clients = [];
+    for (let count = 0; count < 20; count += 1) clients.push(await logIn(Number(parameters["port"])));
+    expect(clients.at(-1)).toBeNull();
+    expect(await runAction("monitor", {}, 10)).toMatchObject({
+      code: 190,
+      reason: expect.stringContaining("is alive, but hung up"),
+    });
+    for (const client of clients) client?.destroy();
     await expect.poll(async () => (await runAction("monitor", {}, 10)).code).toBe(0);
     expect(pid()).toBe(first);
     await runAction("stop");
