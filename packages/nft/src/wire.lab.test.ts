@@ -1,6 +1,6 @@
 /** Behavior on the wire: probe frames, address conflicts, IGMP snooping, and two front hosts at once. */
 import { bucketOf, type DataPlane, MARK, type Observation } from "@bulkhead/core/wlbs";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { allOwned, planeRule, planeTable, samplePlane } from "./testing/planes.ts";
 import { canBuildSegments, type Machine, Segment, until } from "./testing/segment.ts";
 
@@ -203,13 +203,21 @@ describe.skipIf(!canBuildSegments())("on the wire", () => {
       peers,
       tables: [planeTable(() => MARK.foreign, { owners: new Uint8Array(4096).fill(3 - host) })],
     }));
-    expect(await client.ask("dial", vip4, 80, { count: 5, limitMs: 500 })).toEqual({ "no answer": 5 });
-    const forwarded = await Promise.all(
-      [0, 1].map(async (host) => (await observe(host)).traffic.forwardedPackets),
-    );
-    // Each packet is forwarded at most once. Both saw a frame sent to the old cluster MAC; a loop would be thousands.
-    for (const count of forwarded) expect(count).toBeLessThanOrEqual(5);
-    expect(Math.max(...forwarded)).toBe(5);
+    const forwarded = (): Promise<number[]> =>
+      Promise.all([0, 1].map(async (host) => (await observe(host)).traffic.forwardedPackets));
+    // Both hosts announce the address, so a client's own entry could change between two packets.
+    onTestFinished(() => void client.sh(`ip neigh del ${vip4} dev eth0`));
+    const counts = [];
+    for (const { mac } of hosts) {
+      client.sh(`ip neigh replace ${vip4} dev eth0 lladdr ${mac} nud permanent`);
+      expect(await client.ask("dial", vip4, 80, { count: 5, limitMs: 500 })).toEqual({ "no answer": 5 });
+      counts.push(await forwarded());
+    }
+    // Only the host that a packet was sent to forwards it. A loop would count thousands.
+    expect(counts).toEqual([
+      [5, 0],
+      [5, 5],
+    ]);
   });
 
   test("direct mode: a client that another host remembers is copied to all hosts", async () => {
