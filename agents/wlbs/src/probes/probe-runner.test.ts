@@ -271,3 +271,33 @@ test("a probe that cannot run is named, and does not hide the failure of another
     { health: "failing", text: "TCP 80: connection refused", unasked: "TCP 81: no such file" },
   ]);
 });
+
+test("a recheck waits a second for a rare probe, also during an attempt", async () => {
+  const { clock, asked, runner, service } = setUp();
+  const startedAt = clock.monotonicMs();
+  const finished: number[] = [];
+  const recheck = () => void runner.recheck().then(() => finished.push(clock.monotonicMs() - startedAt));
+  service.takesMs = 200;
+  runner.use([ruleWith({ periodMs: 60_000 })], target);
+  await clock.pass(31_000);
+  recheck();
+  await clock.pass(1_100);
+  recheck();
+  await clock.pass(70_000);
+  expect(asked.map((at) => at - startedAt)).toEqual([30_000, 32_000, 33_200, 93_200]);
+  expect(finished).toEqual([32_200, 33_400]);
+});
+
+test("rechecks do not make a probe fail sooner than its period allows", async () => {
+  const { clock, runner, seen, fail } = setUp();
+  runner.use([ruleWith({ periodMs: 10_000 })], target);
+  await clock.pass(6_000);
+  fail("timed out");
+  for (let second = 0; second < 10; second += 1) {
+    void runner.recheck();
+    await clock.pass(1_000);
+  }
+  expect(seen.verdicts.map(({ health }) => health)).toEqual(["healthy"]);
+  await clock.pass(1_000);
+  expect(seen.verdicts.map(({ health }) => health)).toEqual(["healthy", "failing"]);
+});

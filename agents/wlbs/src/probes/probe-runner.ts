@@ -50,8 +50,15 @@ interface RunningProbe extends ProbeConfig, Trust {
   /** From the last attempt that got a response. */
   certificate?: ExpiringCertificate | undefined;
   attempts: NextRead;
+  /** When the next attempt begins. Null during an attempt. */
+  dueAt: number | null;
+  /** A recheck waits for the next attempt. */
+  isWanted: boolean;
   cancel(): void;
 }
+
+/** A recheck waits at most this long for an attempt. It is not immediate, because a server may still be carrying out a reload. */
+const recheckWithinMs = 1_000;
 
 export class ProbeRunner {
   readonly #options: ProbeRunnerOptions;
@@ -119,6 +126,8 @@ export class ProbeRunner {
   /** Resolves once every probe has made a new attempt, and that attempt agrees with its verdict. */
   async recheck(): Promise<void> {
     const probes = [...this.#running.values()].flat().map(async (running) => {
+      running.isWanted = true;
+      if (running.dueAt !== null) this.#schedule(running, running.dueAt - this.#options.clock.monotonicMs());
       do await running.attempts.wait();
       while (this.#isCurrent(running) && running.state.against > 0 && running.state.unasked === null);
     });
@@ -174,6 +183,8 @@ export class ProbeRunner {
       passed,
       state,
       attempts: new NextRead(),
+      dueAt: null,
+      isWanted: false,
       cancel: () => undefined,
     };
     this.#schedule(running, isAwaited ? 0 : this.#options.random() * probe.periodMs);
@@ -198,8 +209,14 @@ export class ProbeRunner {
     return this.#running.get(running.target.rule)?.includes(running) ?? false;
   }
 
-  #schedule(running: RunningProbe, delayMs: number): void {
-    running.cancel = this.#options.clock.after(delayMs, () => void this.#run(running));
+  #schedule(running: RunningProbe, usualMs: number): void {
+    const { clock } = this.#options;
+    // Results that would change the verdict keep their period, so that a recheck never shortens `fall` or `rise`.
+    const isEarly = running.isWanted && running.state.against === 0;
+    const delayMs = Math.max(0, isEarly ? Math.min(usualMs, recheckWithinMs) : usualMs);
+    running.cancel();
+    running.dueAt = clock.monotonicMs() + delayMs;
+    running.cancel = clock.after(delayMs, () => void this.#run(running));
   }
 
   async #run(running: RunningProbe): Promise<void> {
@@ -207,6 +224,7 @@ export class ProbeRunner {
     const { probe, target } = running;
     const onRecorded = running.attempts.begin();
     const startedAt = clock.monotonicMs();
+    Object.assign(running, { dueAt: null, isWanted: false });
     try {
       const outcome = await runCheck(probe.check, target);
       if (outcome.ok) running.certificate = outcome.certificate;
@@ -215,8 +233,7 @@ export class ProbeRunner {
       log.error({ rule: target.rule, problem: errorText(error) }, "could not evaluate a health probe");
     }
     onRecorded();
-    if (this.#isCurrent(running))
-      this.#schedule(running, Math.max(0, probe.periodMs - (clock.monotonicMs() - startedAt)));
+    if (this.#isCurrent(running)) this.#schedule(running, probe.periodMs - (clock.monotonicMs() - startedAt));
   }
 
   #record(running: RunningProbe, outcome: ProbeOutcome): void {
