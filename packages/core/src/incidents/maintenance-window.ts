@@ -13,6 +13,8 @@ export interface MaintenanceWindow {
   isAutomatic?: true;
   /** The ID of the patch run, maintenance or drill with which the window ends. */
   job?: string;
+  /** Present while that job waits for the admin to finish the work. */
+  isWaitingForAdmin?: true;
 }
 
 const msOf: Record<string, number> = { m: 60_000, h: 3_600_000, d: 86_400_000 };

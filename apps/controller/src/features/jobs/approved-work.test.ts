@@ -3,7 +3,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { type JobView } from "@bulkhead/api";
+import { type FleetSnapshot, type JobView } from "@bulkhead/api";
 import { jobPermissions } from "@bulkhead/api/conditions";
 import type { PatchPlan } from "@bulkhead/core/patching";
 import { writeCopy } from "@bulkhead/db";
@@ -145,6 +145,20 @@ describe("single cases", () => {
       const { message } = await fleet.rig.mutate("mscs.command", { cluster: "data", order, confirm: true });
       expect(message).toContain("db-2 must wait for witness-1");
     }
+    await call("patch.finish", { id });
+    await idle();
+  });
+
+  it.each([
+    ["web-1", "host-stopped"],
+    ["db-2", "node-paused"],
+  ])("advises finishing the maintenance of %s, instead of starting it", async (node, code) => {
+    const id = await call("patch.start", { targets: [node], update: "manual" });
+    await fleet.until(async () => expect((await job(id)).patch?.isWaitingForAdmin).toBe(true));
+    const { data } = await fleet.rig.query<FleetSnapshot>("fleet.snapshot", {});
+    expect(data.problems.filter((problem) => problem.code === code)).toMatchObject([
+      { fix: `When the work is done, run bulkhead maintain ${node} --done.` },
+    ]);
     await call("patch.finish", { id });
     await idle();
   });

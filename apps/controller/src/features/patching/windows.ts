@@ -24,6 +24,7 @@ export function jobWindows(runner: JobRunner, now: number): MaintenanceWindow[] 
       until: update === "manual" && now < endAt ? endAt : latestEnd,
       isAutomatic: true,
       job: row.id,
+      ...(progress.phase === "manual" && { isWaitingForAdmin: true as const }),
     };
   });
 }

@@ -4,7 +4,7 @@
  */
 import type { FleetSnapshot, MscsSnapshot, WlbsSnapshot } from "@bulkhead/api";
 import type { MaintenanceWindow } from "@bulkhead/core/incidents";
-import { isAlert, type Problem, type ProblemCode } from "@bulkhead/core/problems";
+import { fixWith, isAlert, type Problem, type ProblemCode } from "@bulkhead/core/problems";
 import { hostsOf, nodesOf } from "./members.ts";
 import { isAloneOnPurpose, isStopped } from "./wlbs/lone-host.ts";
 
@@ -24,6 +24,19 @@ const beyondOneNode: readonly ProblemCode[] = [
   "service-unknown",
   "fence-failed",
 ];
+
+/** What a machine has because its maintenance has taken it out of service. */
+const causedByDrain: readonly ProblemCode[] = ["host-stopped", "node-paused"];
+
+/** Starting the machine by hand would skip the maintenance's checks, and leave its job running. */
+function withFinishFix(problem: Problem, windows: readonly MaintenanceWindow[]): Problem {
+  const work = windows.find(
+    ({ name, isWaitingForAdmin }) => isWaitingForAdmin && name === problem.subject?.name,
+  );
+  if (work?.job === undefined || !causedByDrain.includes(problem.code)) return problem;
+  const finish = { kind: "finishMaintenance", node: work.name, job: work.job } as const;
+  return { ...problem, ...fixWith`When the work is done, ${finish}.` };
+}
 
 /** Clusters and pairs that no window affects keep their object identity. */
 export function withMaintenanceWindows(
@@ -45,7 +58,9 @@ export function withMaintenanceWindows(
     const pair = causedByAnyNode.includes(code) && fleet.mscs.find(({ name }) => name === place.name);
     return pair ? windowOn(pair.name, ...nodesOf(pair)) !== undefined : covers(place.name, nodes);
   };
-  const problems = fleet.problems.map((one): Problem => (isPlanned(one) ? { ...one, isPlanned: true } : one));
+  const problems = fleet.problems.map(
+    (one): Problem => (isPlanned(one) ? { ...withFinishFix(one, windows), isPlanned: true } : one),
+  );
   const alerting = new Set(problems.filter(isAlert).map(({ place }) => place.name));
 
   const markedCluster = (cluster: WlbsSnapshot): WlbsSnapshot => ({
