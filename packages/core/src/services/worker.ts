@@ -73,9 +73,15 @@ function runningStatus(facts: WorkerFacts): Status {
 /** No host reports that it runs the worker. */
 function idleVerdict(facts: WorkerFacts, evidence: WorkerEvidence): Verdict {
   const { worker, nodes, views } = facts;
-  const { previous, now } = evidence;
+  const { hosts, previous, now } = evidence;
   if (nodes.every(({ health }) => health === "off")) return { ...off("stopped", say("off", facts)), nodes };
-  const elected = new Set([...views.values()].map(({ owner }) => owner));
+  // A host outside the cluster doesn't know whom the others have elected.
+  const elected = new Set(
+    hosts
+      .filter(isWitness)
+      .flatMap(({ node }) => views.get(node) ?? [])
+      .map(({ owner }) => owner),
+  );
   const silent = having(nodes, "silent").filter(({ node }) => elected.size === 0 || elected.has(node));
   if (silent.length > 0) {
     const assumed = nodes.map((one) => (silent.includes(one) ? { ...one, share: 1 / silent.length } : one));

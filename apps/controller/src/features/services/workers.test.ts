@@ -93,6 +93,15 @@ it("is unknown while its host is silent, but still a member", () => {
   expect(codes()).toEqual(["service-unknown"]);
 });
 
+it.each(["stopped", "suspended", "converging"] as const)(
+  "is unknown while only a host that is %s has reported, as after a restart of the controller",
+  (state) => {
+    const { service, changes } = start({ owner: null, host: { state, members: [] } }, null);
+    expect(service()).toMatchObject({ state: "unknown", cause: "no-report" });
+    expect(changes.join()).not.toContain("down");
+  },
+);
+
 it("stays down through the retries of a unit that fails everywhere", () => {
   const { run, text, codes, service, changes } = start();
   run(2, { phase: "starting", failure }, "standby");
