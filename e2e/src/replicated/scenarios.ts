@@ -63,6 +63,10 @@ export async function stallOnlyDisk(mountPoint: string): Promise<void> {
   await protectedPair();
   await mscs("move", "data:sql", "--to", sick);
   await protectedPair();
+  expect(await sh(sick, "pgrep -f 'postgresql guar[d]' || :"), "the guard of a protected primary").not.toBe(
+    "",
+  );
+  expect(await sh(sick, `findmnt -no TARGET -T ${home}/main/pg_wal/`), "the WAL's disk").toBe(mountPoint);
   await whileWriting(async () => {
     await sh(sick, `fsfreeze --freeze ${mountPoint}`);
     try {

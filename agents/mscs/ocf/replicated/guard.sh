@@ -11,7 +11,9 @@ pacemaker_wait=0 last_call='' call_wait=0
 update_guard() {
   [ "$fact_peer" != unknown ] && [ "$action" != rejoin ] || return 0
   decide guard
-  if [ "$decision" = eligible ]; then remember_flag guarded; else forget guarded; fi
+  [ "$decision" = eligible ] || { forget guarded; return; }
+  # There may be no further call, because the checks rest or Pacemaker hangs.
+  remember_flag guarded && keep_guard
 }
 
 # An adopted cluster's Corosync is not ours to stop.

@@ -250,6 +250,6 @@ rules_vote() {
 
 rules_guard() {
   case "$fact_standing:$fact_peer" in replica:shared) decision='eligible'; return ;; esac
-  case "$fact_standing:$fact_peer:$fact_peer_ready" in shared:replica:yes) decision='eligible'; return ;; esac
+  case "$fact_standing:$fact_peer" in shared:replica) decision='eligible'; return ;; esac
   decision='done'
 }

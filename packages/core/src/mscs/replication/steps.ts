@@ -329,7 +329,8 @@ const vote: Table = [
 /** If a node that is `eligible` here becomes too sick to hand over, it leaves the pair, because its peer could then continue. */
 const guard: Table = [
   { when: { standing: "replica", peer: "shared" }, result: "eligible" },
-  { when: { standing: "shared", peer: "replica", peerReady: "yes" }, result: "eligible" },
+  // The pair counts as protected once the replica is ready. A primary whose Pacemaker hangs right then would never learn of that.
+  { when: { standing: "shared", peer: "replica" }, result: "eligible" },
   { when: {}, result: "done" },
 ];
 
