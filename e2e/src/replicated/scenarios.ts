@@ -6,6 +6,7 @@ import { asAdmin, commits, configure, reload, rows, scratch } from "./admin.ts";
 import { putPacemakerOnDataDisk } from "./one-disk.ts";
 import {
   heal,
+  home,
   isReadOnly,
   lose,
   mscs,
