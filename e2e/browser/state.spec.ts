@@ -197,11 +197,11 @@ test("a firewall blocks the database, which only outside checks notice, and the 
   await expectOutage("data/sql", "data");
 });
 
-test("every agent of a pair is silent", async () => {
+test("every agent of a pair is silent, and only the outside checks show that it serves", async () => {
   await systemctl(pairNodes, "stop", "bulkhead-agent");
   try {
-    await waitForState("data/sql", ({ reason }) => reason.includes("neither node"));
-    await expectState("data/sql", "unknown", "data");
+    await waitForState("data/sql", ({ reason }) => /^the outside checks pass; neither node/.test(reason));
+    await expectState("data/sql", "degraded", "data");
   } finally {
     await systemctl(pairNodes, "start", "bulkhead-agent");
   }
