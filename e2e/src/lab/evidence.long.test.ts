@@ -1,7 +1,7 @@
 /** The state of port rules whose evidence is weak or missing, against what a client gets. */
 import { afterEach, beforeAll, describe, expect, it } from "vitest";
 import { applyEdited, restoreLab, snapshot, webHosts } from "../fleet.ts";
-import { bulkhead, inNode, tiers, until, vip } from "../system.ts";
+import { bulkhead, inNode, tiers, vip } from "../system.ts";
 import { finished, startDeployment } from "../truth/deployments.ts";
 import { currentFile, waitUntilUp } from "../truth/round.ts";
 import { replacing, shell, systemctl } from "../truth/scenarios.ts";
@@ -82,15 +82,17 @@ describe.skipIf(!tiers.includes("front"))("the state of a port rule", () => {
     await expectService("http", "down", /nginx.service fails the health check on every host/);
   });
 
-  it("is unknown, and then an error, while all agents hang", async () => {
+  it("is down, by the outside checks, while all agents hang", async () => {
     const signal = (name: string) => systemctl(webHosts, "kill", "--signal", name, "bulkhead-agent");
     await signal("SIGSTOP");
     try {
-      await expectService("http", "unknown", /no host of web is reporting/);
-      expect([await servesHttp(80), (await bulkhead("status", "web")).code]).toEqual([false, 4]);
-      await until("an error", async () =>
-        /service-unknown/.exec((await bulkhead("problems", "--json")).stdout),
+      await expectService(
+        "http",
+        "down",
+        /^all new clients fail, as seen from outside .*no host of web is reporting/,
       );
+      expect([await servesHttp(80), (await bulkhead("status", "web")).code]).toEqual([false, 6]);
+      expect((await bulkhead("problems", "--json")).stdout).toContain("service-down");
     } finally {
       await signal("SIGCONT");
     }
