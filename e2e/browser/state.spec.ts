@@ -200,7 +200,9 @@ test("a firewall blocks the database, which only outside checks notice, and the 
 test("every agent of a pair is silent, and only the outside checks show that it serves", async () => {
   await systemctl(pairNodes, "stop", "bulkhead-agent");
   try {
-    await waitForState("data/sql", ({ reason }) => /^the outside checks pass; neither node/.test(reason));
+    await waitForState("data/sql", ({ reason }) =>
+      reason.startsWith("the outside checks pass; neither node"),
+    );
     await expectState("data/sql", "degraded", "data");
   } finally {
     await systemctl(pairNodes, "start", "bulkhead-agent");
