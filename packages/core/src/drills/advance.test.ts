@@ -39,7 +39,7 @@ function drill(
     ...model.run(node, { update: "none", reboot: "always" }, each),
     test: last?.fenceTest,
   });
-  return { model, input, run };
+  return { model, input, run, progress: () => last };
 }
 
 const home = { sql: "db-1", queue: "db-2" };
@@ -99,6 +99,20 @@ describe("a gentle step", () => {
       if (model.now > model.rebootMs + 10_000) report.state = "done";
     });
     expect(result).toMatchObject({ state: "done", test: { failure: null } });
+  });
+
+  it("records the later boot if Pacemaker fences the node again before it has rejoined", () => {
+    const { model, run, progress } = drill("db-1");
+    const { advance } = model;
+    model.advance = (stored, turn) => {
+      const next = advance(stored, turn);
+      const { decision } = next;
+      if (decision.kind === "store" && decision.progress.isRebooted) model.node("db-1").boots = 2;
+      return next;
+    };
+    const result = run();
+    expect(result.state).toBe("done");
+    expect(progress()?.newBootId).toBe("2");
   });
 
   it("lifts the pause of a node that never comes back", () => {

@@ -47,6 +47,9 @@ export function reset(turn: Turn, progress: ResetProgress, input: ResetInput): D
       notes: [say("reset", name, isCrashed)],
       ...(!isCrashed && { fenceTest: { failure: null } }),
     });
+  // Pacemaker can fence the node once more, if it notices the loss before it gets the drill's result.
+  if (progress.isRebooted && bootId !== null && bootId !== progress.bootId && bootId !== progress.newBootId)
+    return turn.note(progress, { newBootId: bootId });
   if (turn.hasHeld("survived", hasRun && bootId === progress.bootId, graceMs))
     return isCrashed
       ? stop(turn, progress, say("survived-crash", name))
