@@ -25,7 +25,7 @@ const beyondOneNode: readonly ProblemCode[] = [
   "fence-failed",
 ];
 
-/** What a machine has because its maintenance has taken it out of service. */
+/** The problems that appear when maintenance takes a machine out of service. */
 const causedByDrain: readonly ProblemCode[] = ["host-stopped", "node-paused"];
 
 /** Starting the machine by hand would skip the maintenance's checks, and leave its job running. */
