@@ -60,6 +60,8 @@ export async function command(options: MscsServiceOptions, actor: Actor, input: 
     await auditCommand(options, actor, { ...entry, result });
     return answer;
   }
+  // A node that has just lost power looks connected, so wait until it answers or its link closes.
+  if (order.verb === "confirmOff") await options.hub.ping(order.object.name);
   const refusal = refusalOf(options, policy, input);
   if (refusal) {
     await auditRefusals(options, actor, { ...entry, refusals: [refusal] });
