@@ -74,7 +74,15 @@ describe.skipIf(!canRunPostgres)("a primary", () => {
     const paths = { data, config: `${node.home}/plain.conf`, declared: file("settings.conf"), programs };
     const layout = { ...paths, port: node.port, socketDirectory: node.home, replicated: { major: "0" } };
     const reader = createReader(run, { shared: [], hidden: [] });
-    const { facts } = await examineInstallation({ run, reader, layout, needs: noNeeds, fixed: {}, nowMs: 0 });
+    const { facts } = await examineInstallation({
+      run,
+      reader,
+      layout,
+      needs: noNeeds,
+      isPrimary: true,
+      fixed: {},
+      nowMs: 0,
+    });
     expect(Object.keys(facts.settings)).toContain("max_connections");
     expect(Object.keys(facts.settings)).not.toContain("bulkhead.declared");
   });

@@ -5,7 +5,7 @@ import { type Execute, execute, executeOk } from "@bulkhead/pacemaker";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { asPostgres } from "./access.ts";
 import { Collector } from "./collector.ts";
-import type { Needs } from "./needs.ts";
+import { type Needs, noNeeds } from "./needs.ts";
 import { PathWatch } from "./path-watch.ts";
 import type { Layout } from "./queries.ts";
 
@@ -225,6 +225,11 @@ archive_mode = on\narchive_command = 'test ! -e ${home}/broken'\n`,
     expect(faultsOf(facts)).toBe("The preloaded library gone is missing");
     expect(facts.versions["glibc"]).toMatch(/^2\./);
     expect(await poll()).toMatchObject({ requirements: [], unloggedIn: [], unchecked: [] });
+  });
+
+  it("reports the standby's collation libraries before it knows that a database uses them", async () => {
+    published = noNeeds;
+    expect(Object.keys((await standby()()).versions)).toEqual(["glibc", "ICU"]);
   });
 
   it("reports failing archiving and lowered commits", async () => {

@@ -181,7 +181,15 @@ export class Collector {
     const shared = layout.replicated ? [] : [layout.data, ...mounts];
     const hidden = [...(isPrimary ? [] : shared), ...hiddenBySandbox()];
     const reader = createReader(run, { shared, hidden });
-    const found = await examineInstallation({ run, reader, layout, needs, fixed, nowMs: clock.nowMs() });
+    const found = await examineInstallation({
+      run,
+      reader,
+      layout,
+      needs,
+      isPrimary,
+      fixed,
+      nowMs: clock.nowMs(),
+    });
     // If the server has stopped meanwhile, its disk may have been unmounted during the reading.
     if (stamps.has(pidFile(layout)) && !(await this.#stamps(layout)).has(pidFile(layout))) return null;
     this.#examined = { ...found, key, atMs, paths: [...reader.paths].sort() };

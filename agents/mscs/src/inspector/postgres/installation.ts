@@ -29,6 +29,7 @@ interface Subject {
   reader: Reader;
   layout: Layout;
   needs: Needs;
+  isPrimary: boolean;
   /** Settings that override the files. */
   fixed: Record<string, string>;
   nowMs: number;
@@ -217,17 +218,20 @@ async function libraries(
   return [];
 }
 
-/** The version of a collation library matters only if the database sorts with it. */
-async function versions({ run, reader, layout, needs }: Subject): Promise<Values> {
-  const usesLibc = needs.locales.some((name) => !/^(C|POSIX)(\.|$)/.test(name));
+/**
+ * The version of a collation library matters only if the database sorts with it. The standby learns that late, so it reports
+ * every version, and only those of the primary are compared.
+ */
+async function versions({ run, reader, layout, needs, isPrimary }: Subject): Promise<Values> {
+  const usesLibc = !isPrimary || needs.locales.some((name) => !/^(C|POSIX)(\.|$)/.test(name));
+  const usesIcu = !isPrimary || needs.usesIcu;
   const program = `${layout.programs}/postgres`;
   reader.paths.add(program).add("/etc/ld.so.cache");
-  const text =
-    usesLibc || needs.usesIcu ? await shell(run, 'getconf GNU_LIBC_VERSION; ldd "$1"', [program]) : "";
+  const text = usesLibc || usesIcu ? await shell(run, 'getconf GNU_LIBC_VERSION; ldd "$1"', [program]) : "";
   const [glibc, icu] = [/^glibc (\S+)/, /libicui18n\.so\.(\d+)/].map((form) => form.exec(text)?.[1]);
   return {
     ...(layout.replicated && { PostgreSQL: layout.replicated.major }),
     ...(usesLibc && glibc && { glibc }),
-    ...(needs.usesIcu && icu && { ICU: icu }),
+    ...(usesIcu && icu && { ICU: icu }),
   };
 }
