@@ -119,7 +119,10 @@ it("leaves the node in service when a job gives up", async () => {
   await deploy((yaml) => yaml.replace("pgbouncer: true", "pgbouncer: { longTransactions: give-up }"));
   const { primary } = await protectedPair();
   const { finish } = await longTransaction("web-1");
-  expect(await cli(1, "maintain", primary, "--yes")).toContain("application report");
+  // A role that is limited to the pair can read a job, so the job names nothing of another cluster.
+  const output = await cli(1, "maintain", primary, "--yes");
+  expect(output).toContain("Nothing was stopped, because of a long transaction (on application hosts)");
+  expect(output).not.toMatch(/web-1|application report/);
   expect([await finish(), (await protectedPair()).primary]).toEqual([0, primary]);
 });
 
