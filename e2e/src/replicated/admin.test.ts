@@ -270,7 +270,8 @@ describe("options", () => {
     await setOptions(", looksAliveS: 30");
     ({ primary, replica } = await protectedPair());
     await whileWriting(async () => {
-      await asAdmin(primary, "pg_ctl -s -D $data -m immediate stop");
+      // After an immediate shutdown, the check itself would restart the server, without Pacemaker.
+      await asAdmin(primary, "kill -KILL $(head -n 1 $data/postmaster.pid)");
       await nextWrite();
       // The pair would also recover after failed promotions, but they stop the replica.
       const status = await sh(primary, "crm_mon --output-as xml");
