@@ -1,6 +1,7 @@
 /** Connections of a lost host are reset, and those of a living one are not. `lab.violations` has every wrong reset. */
 import { heartbeatPresets, LISTED_MAX, type WlbsPolicy } from "@bulkhead/core/wlbs";
 import { afterEach, describe, expect, test } from "vitest";
+import { HeartbeatRecords } from "./heartbeat-records.ts";
 import { openFlows } from "./open-flows.ts";
 import type { Cut } from "./shapes.ts";
 import type { Flow } from "./sim-kernel.ts";
@@ -115,6 +116,43 @@ test("a pause of the whole machine that is shorter than the detection time reset
   lab.run(1000);
   expect([two.kernel.flows.size, hanging(flows)]).toEqual([50, 50]);
 });
+
+describe.each(["serve", "majority"] as const)(
+  "behind firewalls, with the partition policy %s",
+  (partition) => {
+    function deafen(...steps: string[][]) {
+      for (const deaf of steps) {
+        lab.network.setCuts(
+          deaf.flatMap((to) => nodes.flatMap((from): Cut[] => (from === to ? [] : [[from, to]]))),
+        );
+        lab.run(6000);
+      }
+    }
+
+    function startWithFlows() {
+      const hosts = start({ partition });
+      lab.heartbeatRecords = new HeartbeatRecords(lab.clock, lab.random);
+      lab.run(1000);
+      return { hosts, flows: hosts.map((host) => open(host)) };
+    }
+
+    test.each([
+      [[nodes]],
+      [[["web-1"], ["web-1", "web-2"], nodes]],
+      [[["web-3"], ["web-2", "web-3"], nodes, ["web-1"]]],
+    ])("deaf hosts reset no connection of a host whose heartbeats reach their NIC: %j", (steps) => {
+      const { hosts } = startWithFlows();
+      deafen(...steps, []);
+      expect(hosts.map(({ kernel }) => kernel.flows.size)).toEqual([50, 50, 50]);
+    });
+
+    test("hosts that hear again reset the connections of a lost host", () => {
+      const { hosts, flows } = startWithFlows();
+      deafen(nodes, []);
+      lose(hosts[2], flows[2]!);
+    });
+  },
+);
 
 test("a host without a lease resets nothing, although it still has its buckets", () => {
   const [one, two] = start();

@@ -95,8 +95,11 @@ function silenceOf(s: WlbsState, node: string, now: number): number {
 }
 
 /** Calls the hosts whose heartbeats are late, and those whose rules have not answered yet. */
-export function callRoll({ s, now, effects }: Draft): void {
+export function callRoll(draft: Draft): void {
+  const { s, now, effects } = draft;
   const { periodMs, goneMs } = timing(s);
+  // A deaf host gets no answers. A heartbeat at its NIC shows that the machine is present, but not which connections it has.
+  for (const { address } of s.seen.unheard) confirmPresent(draft, address, { announced: undefined });
   const onTime = new Set<string>();
   for (const { beat, heardAt } of s.others.peers.values())
     if (now - heardAt < LATE_PERIODS * periodMs) onTime.add(beat.node);
@@ -110,12 +113,16 @@ export function callRoll({ s, now, effects }: Draft): void {
   }
 }
 
-export function recordPresent({ s, now }: Draft, address: string): void {
+export function recordPresent(draft: Draft, address: string): void {
+  confirmPresent(draft, address, { answers: true });
+}
+
+function confirmPresent({ s, now }: Draft, address: string, learned: Partial<Holder>): void {
   const policy = s.policies.newest?.policy;
   const node = policy?.hosts.find(({ dedicatedIp }) => dedicatedIp === address)?.node ?? "";
   const holder = s.holdings.holders.get(node);
   if (policy && holder)
-    change(s, node, { ...holder, answers: true, answeredAt: now, callsLeft: policy.heartbeat.tolerance + 1 });
+    change(s, node, { ...holder, ...learned, answeredAt: now, callsLeft: policy.heartbeat.tolerance + 1 });
 }
 
 /** The machines that may still have connections. */
