@@ -179,6 +179,21 @@ test("a cluster at rest sends only heartbeats, and installs nothing", () => {
   expect(hosts.map(({ installs }) => installs)).toEqual(before.installs);
 });
 
+test("a host that joins does not install the announcement of each other host", () => {
+  lab = new WlbsLab({ seed: 1, hosts: 16, policy: { heartbeat: { periodMs: 1000, tolerance: 5 } } });
+  lab.usePolicy({ ...lab.policy, rules: lab.policy.rules.slice(0, 1) });
+  lab.bootAll();
+  lab.run(15_000);
+  const joiner = lab.host("web-16");
+  joiner.crash();
+  lab.run(15_000);
+  const before = joiner.installs;
+  joiner.boot();
+  lab.run(15_000);
+  expect(lab.isConverged(lab.hosts.map(({ node }) => node))).toBe(true);
+  expect(joiner.installs - before).toBeLessThan(10);
+});
+
 test("nothing is reset beside an agent of 0.5, not even while that one is updated", () => {
   const [one, two] = start({}, {}, ["web-2"]);
   const flows = [...open(one), ...open(two)];

@@ -11,6 +11,9 @@ import { presentHolders, trackHolders } from "./holders.ts";
 
 type Announcement = readonly HoldingsPage[];
 
+/** Within an epoch, each host announces fewer and fewer connections. An install for every announcement would overload a large cluster. */
+const REFINE_PERIOD_MS = 1000;
+
 /** Null unless it covers the last epoch that the host has entered. */
 function announcementOf(s: WlbsState, { announced, entered }: Holder): Announcement | null {
   const whole = announced?.whole;
@@ -80,7 +83,10 @@ export function updateResets(draft: Draft): void {
   const all = presentHolders(s, now).map((holder) => announcementOf(s, holder));
   const inputs = [s.kernel.taken, ...all];
   if (areSame(inputs, holdings.inputs)) return;
-  holdings.inputs = inputs;
+  const epochs = all.flatMap((pages) => [pages?.[0]?.epoch.counter, pages?.[0]?.epoch.coordinator]);
+  const basis = [s.kernel.taken, ...epochs];
+  if (areSame(basis, holdings.basis) && now < holdings.computedAt + REFINE_PERIOD_MS) return;
+  Object.assign(holdings, { inputs, basis, computedAt: now });
   const spared = all.every((pages) => pages !== null) ? sparedBy(s, all) : null;
   if (isSameSpared(spared, holdings.spared)) return;
   holdings.spared = spared;

@@ -48,12 +48,24 @@ export interface HoldingsState {
   /** Null while any connection could be on another host. `version` changes whenever it does. */
   spared: Spared | null;
   inputs: readonly unknown[];
+  /** The buckets and epochs that `spared` is for. While they are the same, an outdated `spared` only covers too much. */
+  basis: readonly unknown[];
+  computedAt: number;
   version: number;
 }
 
 export function initialHoldings(): HoldingsState {
   const own = { inputs: [], version: 0, epoch: NO_EPOCH, sends: 0, sentAt: 0 };
-  return { holders: new Map(), list: null, own, spared: null, inputs: [], version: 0 };
+  return {
+    holders: new Map(),
+    list: null,
+    own,
+    spared: null,
+    inputs: [],
+    basis: [],
+    computedAt: 0,
+    version: 0,
+  };
 }
 
 export function areSame(a: readonly unknown[], b: readonly unknown[]): boolean {
