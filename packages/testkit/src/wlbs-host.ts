@@ -53,6 +53,7 @@ export class SimHost {
   /** Like version 0.5, it neither answers a roll call nor knows any holdings. */
   isReleased = false;
   #bootCount = 0;
+  #crashCount = 0;
   /** Rules with a running probe. */
   #probed: string[] = [];
   #queue: WlbsEffect[] = [];
@@ -137,6 +138,7 @@ export class SimHost {
   /** Simulates a power failure, which also clears the kernel state and all connections. */
   crash(): void {
     this.kill();
+    this.#crashCount += 1;
     this.kernel.flows.clear();
     this.kernel.seen.clear();
     this.kernel.set(null, { leaseUntil: 0, now: 0 });
@@ -259,12 +261,12 @@ export class SimHost {
     const { random, clock, isSteady } = this.#ports;
     const takesMs = effect.kind === "renewLease" ? 0.3 : random.between(...this.installMs);
     this.#busy = true;
-    const bootCount = this.#bootCount;
+    const [bootCount, crashCount] = [this.#bootCount, this.#crashCount];
     const answer = this.#prepare(effect);
     // The kernel applies the change at some point during the call, and the reply comes at the end.
     clock.after(takesMs * (isSteady ? 0.5 : random.next()), () => {
-      // A command already sent to nft takes effect even if the agent dies, but not once a new agent has started.
-      if (bootCount === this.#bootCount || !this.alive) answer.act();
+      // A command already sent to nft takes effect even if the agent dies, but not without power or once a new agent has started.
+      if (bootCount === this.#bootCount || (!this.alive && crashCount === this.#crashCount)) answer.act();
     });
     clock.after(takesMs, () => {
       if (bootCount !== this.#bootCount) return;
