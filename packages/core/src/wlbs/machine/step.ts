@@ -36,7 +36,7 @@ import { renewLease } from "../plane/lease.ts";
 import { installed, refresh } from "../plane/plane.ts";
 import { refreshResets } from "../plane/resets.ts";
 import { requestSessionCount } from "../plane/sessions.ts";
-import { rememberClients, updateForeignClients } from "../plane/sticky.ts";
+import { forgetUnkeptClients, rememberClients, updateForeignClients } from "../plane/sticky.ts";
 import { whyNoLink } from "../query/cause.ts";
 import { currentProblems } from "../query/problems.ts";
 import { hostState } from "../query/status.ts";
@@ -242,6 +242,7 @@ function reevaluate(draft: Draft): void {
   progress(draft);
   trackAbsentHosts(draft);
   finishDrain(draft);
+  forgetUnkeptClients(s);
   updateForeignClients(draft, false);
   refreshResets(draft);
   refresh(draft);

@@ -94,6 +94,16 @@ export function rememberClients(draft: Draft, rules: readonly { name: string; cl
   draft.s.clients.stickyWaitUntil = null;
 }
 
+/**
+ * The kernel drops the clients of a rule that stops keeping them, and then reports nothing. If this host announced them after its
+ * recovery, the hosts that have served them since would yield them.
+ */
+export function forgetUnkeptClients(s: WlbsState): void {
+  for (const rule of s.policies.active?.policy.rules ?? [])
+    if (s.clients.sticky.has(rule.name) && !keepsSticky(s, rule))
+      s.clients.sticky = new Map([...s.clients.sticky].filter(([name]) => name !== rule.name));
+}
+
 /** Recomputes the clients' buckets after the rules or the hash seed have changed. */
 function rehashClients(s: WlbsState): void {
   if (stickyPolicy(s)?.slots === s.clients.stickySlots) return;
