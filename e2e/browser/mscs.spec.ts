@@ -38,6 +38,8 @@ async function reportedGroup(group: string): Promise<{ owner: string | null; sta
 async function submitAndWait(button: string): Promise<void> {
   await dialog().getByRole("button", { name: button, exact: true }).click();
   await expect(dialog().getByRole("status")).toContainText(/Done in/, { timeout: operationMs });
+  // The description said where the group ran before the command.
+  await expect(dialog()).toHaveAccessibleDescription("");
   await dialog().getByRole("button", { name: "Close" }).last().click();
   await expect(dialog()).toHaveCount(0);
 }

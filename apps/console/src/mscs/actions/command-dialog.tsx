@@ -29,18 +29,34 @@ interface CommandDialogProps {
 }
 
 export function CommandDialog({ cluster, action, onClose }: CommandDialogProps) {
+  const [started, setStarted] = useState<PairAction | null>(null);
+  // The lead describes the state before the command.
+  const lead = action === started ? "" : action?.lead;
   return (
-    <Dialog open={action !== null} onClose={onClose} title={action?.title ?? ""} lead={action?.lead ?? ""}>
-      {action ? <CommandForm key={action.title} cluster={cluster} action={action} onClose={onClose} /> : null}
+    <Dialog open={action !== null} onClose={onClose} title={action?.title ?? ""} lead={lead}>
+      {action ? (
+        <CommandForm
+          key={action.title}
+          cluster={cluster}
+          action={action}
+          onStart={() => setStarted(action)}
+          onClose={onClose}
+        />
+      ) : null}
     </Dialog>
   );
 }
 
 type FailbackMode = "none" | "immediate" | "policy";
 
-function CommandForm({ cluster, action, onClose }: CommandDialogProps & { action: PairAction }) {
+interface CommandFormProps extends CommandDialogProps {
+  action: PairAction;
+  onStart: () => void;
+}
+
+function CommandForm({ cluster, action, onStart, onClose }: CommandFormProps) {
   const trpc = useTRPC();
-  const command = useMutation(trpc.mscs.command.mutationOptions());
+  const command = useMutation(trpc.mscs.command.mutationOptions({ onSuccess: onStart }));
   const [deadlineS, setDeadlineS] = useState<number | null>(null);
   const [failback, setFailback] = useState<FailbackMode>("none");
   const [longTransactions, setLongTransactions] = useState<LongTransactionChoice>();
