@@ -166,9 +166,12 @@ test("a host reports whether it would accept a client, and why", async () => {
   await choose("Actions for web-2", "Client lookup (filter)");
   await page.getByLabel("Client address and port").fill("10.77.0.200:41033");
   await page.getByRole("button", { name: "Query all hosts" }).click();
-  await expect(page.getByText(/^web-2: (accepts|drops)$/)).toBeVisible();
-  const verdicts = page.getByRole("table", { name: "Host verdicts for web" });
-  await expect(verdicts.getByRole("row").nth(1)).toContainText("web-2");
+  const row = page.getByRole("table", { name: "Host verdicts for web" }).getByRole("row").nth(1);
+  await expect(row).toContainText("web-2");
+  // web-2 may still drain the bucket, because an earlier test has moved it.
+  const [verdict = "no verdict"] =
+    /Accepts|Drops new, keeps existing|Drops/.exec(await row.innerText()) ?? [];
+  await expect(page.getByText(`web-2: ${verdict.toLowerCase()}`, { exact: true })).toBeVisible();
 });
 
 test("a host reloads its policy and keeps serving", async () => {
