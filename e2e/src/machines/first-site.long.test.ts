@@ -132,7 +132,12 @@ if (!standIn)
     await runOn(controller, command(/ alerts add /).replace(/https:\S+/, "http://127.0.0.1:9/"));
     expect(await runOn(controller, command(/^bulkhead show /))).toContain("Restore test: passed");
     expect(await runOn(controller, command(/^bulkhead logs /))).toContain("database system is ready");
-    expect(await runOn(controller, "ls /var/backups/bulkhead")).toMatch(/\.backup$/m);
+    // The timer is due a minute after the last daemon-reload, which the setup of the database's backups has caused.
+    await until(
+      "the controller's backup",
+      () => sh(controller, "ls /var/backups/bulkhead/*.backup"),
+      120_000,
+    );
     console.log(await runOn(controller, command(/^bulkhead doctor/)));
     await expectHealthy();
   });
