@@ -305,11 +305,13 @@ describe("when the coordinator loses power", () => {
   });
 
   it("it can be confirmed as off before its link has timed out", async () => {
-    const nodes = [
-      { name: "db-1", state: "unclean", pause: null },
-      { name: "db-2", state: "up", pause: null },
-    ];
-    for (const name of ["db-1", "db-2"]) report(name, { view: sampleView({ nodes }) });
+    const view = sampleView({
+      nodes: [
+        { name: "db-1", state: "unclean", pause: null },
+        { name: "db-2", state: "up", pause: null },
+      ],
+    });
+    for (const name of ["db-1", "db-2"]) report(name, { view });
     await eventually(async () => must((await pair()).view?.nodes[0]?.state === "unclean", "db-1 is lost"));
     await losePower(story.agent("db-1"));
     expect(await order({ verb: "confirmOff", object: { kind: "node", name: "db-1" } }, true)).toMatchObject({
