@@ -31,15 +31,17 @@ describe("firewalld", () => {
       block.replace(new RegExp(`^ {2}${field}:.*`, "m"), `  ${field}: ${value}`),
     );
 
-  test("a default install blocks everything, and two commands open the ports without a reload", () => {
+  test("a default install blocks everything, and the commands open the ports without a reload", () => {
     expect(servicesIn(place)).toEqual(["dhcpv6-client", "ssh"]);
     const firewall = read(zones, ["ssh\n  ports: 22/tcp\n  protocols: \n"]);
     expect(closed(firewall)).toEqual(all);
     expect(adviceLines(firewall, ["wlbs"])).toEqual([
       "This machine's firewall, firewalld (zone public), blocks ports that Bulkhead needs. Run as root:",
       "For a front-tier host, open UDP 2504-2505 and IGMP:",
-      "  firewall-cmd --zone=public --add-port=2504-2505/udp --add-protocol=igmp",
-      "  firewall-cmd --permanent --zone=public --add-port=2504-2505/udp --add-protocol=igmp",
+      "  firewall-cmd --zone=public --add-port=2504-2505/udp",
+      "  firewall-cmd --zone=public --add-protocol=igmp",
+      "  firewall-cmd --permanent --zone=public --add-port=2504-2505/udp",
+      "  firewall-cmd --permanent --zone=public --add-protocol=igmp",
     ]);
   });
 

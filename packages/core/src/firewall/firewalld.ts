@@ -1,4 +1,5 @@
 /** Parses the output of `firewall-cmd`. */
+import { groupBy } from "../fleet/index.ts";
 import type { Firewall } from "./firewall.ts";
 import { portsText, type RequiredPorts } from "./ports.ts";
 
@@ -30,9 +31,14 @@ export function readFirewalld({ zones, services, ...place }: FirewalldOutput): F
     name: `firewalld (zone ${zone})`,
     isOpen: (opening) => isAccepting || open.some((part) => zoneAllows(part, opening)),
     changesFor(closed) {
+      // firewall-cmd refuses ports and protocols in one command.
+      const kinds = groupBy(closed, ({ protocol }) => protocol === "igmp");
+      const options = [...kinds.values()].map((kind) => `--zone=${zone} ${kind.map(addOption).join(" ")}`);
       // A reload would drop the rules that exist only at run time, such as Podman's.
-      const options = `--zone=${zone} ${closed.map(addOption).join(" ")}`;
-      return { now: [`firewall-cmd ${options}`], boot: [{ command: `firewall-cmd --permanent ${options}` }] };
+      return {
+        now: options.map((each) => `firewall-cmd ${each}`),
+        boot: options.map((each) => ({ command: `firewall-cmd --permanent ${each}` })),
+      };
     },
   };
 }
