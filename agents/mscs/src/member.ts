@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { CibModel, MscsPolicy } from "@bulkhead/core/mscs";
 import { compileCib } from "@bulkhead/core/mscs";
 import type { BundleSecrets } from "@bulkhead/protocol";
-import type { ModuleContext } from "@bulkhead/runtime";
+import { createSerialQueue, type ModuleContext, type SerialQueue } from "@bulkhead/runtime";
 import { removeCib } from "./files.ts";
 import { type CommandRunner, createCommandRunner } from "./operations/command-runner.ts";
 import { createMembership, type LocalCluster } from "./operations/membership.ts";
@@ -43,6 +43,8 @@ export interface Member {
   readonly redis: RedisWatch;
   readonly commandRunner: CommandRunner;
   readonly tools: SetupTools;
+  /** Policies and changes of membership take turns. Otherwise one would start the daemons that the other is stopping. */
+  readonly setupQueue: SerialQueue;
   active: ActivePolicy;
   /**
    * The model written to Pacemaker. Null until `active` has been applied, and from when the node begins to leave, so
@@ -94,11 +96,12 @@ export function createMember(context: ModuleContext, tools: SetupTools, active: 
     redis: new RedisWatch({ ...context, actions: tools.runner.actions, ask: askRedis }),
     commandRunner,
     tools,
+    setupQueue: createSerialQueue(),
     active,
     model: null,
     lastApplied: null,
     async apply() {
-      await applyPolicy(context.node, member, records);
+      await member.setupQueue.run(() => applyPolicy(context.node, member, records));
       if (member.model !== null) await commandRunner.recover();
     },
   };
@@ -233,28 +236,31 @@ async function revert(member: Member): Promise<void> {
 }
 
 function localCluster(node: string, member: Member, records: StateFiles): LocalCluster {
-  const { tools } = member;
+  const { tools, setupQueue } = member;
   const peerOf = () => member.active.policy.nodes.find((item) => item.node !== node)?.node ?? "";
   return {
     node,
     actions: tools.runner.actions,
-    async leave() {
-      await writeEvicted(records.evicted, node);
-      member.model = null;
-      await releaseNode(tools, [records.policy]);
-      member.tracker.setError(evictedText(node, member.active.policy));
-    },
-    async rejoin() {
-      member.model = null;
-      await stopCluster(tools);
-      await removeCib(tools.paths);
-      await writeEvicted(records.evicted, null);
-      await applyPolicy(node, member, records);
-    },
-    async setPeerMember(isMember) {
-      const evicted = isMember ? null : peerOf();
-      await writeEvicted(records.evicted, evicted);
-      await rewriteCorosync(tools, { ...member.active, evicted });
-    },
+    leave: () =>
+      setupQueue.run(async () => {
+        await writeEvicted(records.evicted, node);
+        member.model = null;
+        await releaseNode(tools, [records.policy]);
+        member.tracker.setError(evictedText(node, member.active.policy));
+      }),
+    rejoin: () =>
+      setupQueue.run(async () => {
+        member.model = null;
+        await stopCluster(tools);
+        await removeCib(tools.paths);
+        await writeEvicted(records.evicted, null);
+        await applyPolicy(node, member, records);
+      }),
+    setPeerMember: (isMember) =>
+      setupQueue.run(async () => {
+        const evicted = isMember ? null : peerOf();
+        await writeEvicted(records.evicted, evicted);
+        await rewriteCorosync(tools, { ...member.active, evicted });
+      }),
   };
 }

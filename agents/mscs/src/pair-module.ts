@@ -166,6 +166,7 @@ export function createPairModule(context: ModuleContext, overrides: PairModuleOv
       member?.redis.stop();
       const tools = member?.tools ?? toolsOf(runnerOf(""));
       if (!keepDataPlane) {
+        await member?.setupQueue.idle();
         await releaseMember(context.stateDir, tools);
         await setCpuWeight("installed", context.log);
       }

@@ -1,6 +1,7 @@
 /** Commands against a fake Pacemaker: each runs to completion, one at a time, and leaves nothing behind. */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import type { PairCommand, PairOperation } from "@bulkhead/core/mscs";
 import { primary, replica, replicatedGroup, staleReplica } from "@bulkhead/core/mscs/testing/sample-replicas";
 import { renderXml } from "@bulkhead/pacemaker";
@@ -378,6 +379,37 @@ it.each(["evict", "rebuild"] as const)("pauses its reconcilers while %s stops th
   expect(await give(it, { verb, object: db2 })).toMatchObject({ code: "ok" });
   expect(reported).toEqual([[], [], []]);
 });
+
+it.each([
+  ["evict", []],
+  ["rebuild", ["corosync", "corosync-qdevice", "pacemaker"]],
+] as const)(
+  "lets a policy that is being applied start no daemon that %s has stopped",
+  async (verb, running) => {
+    await using it = await createHarness("db-2");
+    await it.module.apply(nodePolicy(), secrets);
+    const { isActive, stop } = it.runner.units;
+    const pacemakerStopped = Promise.withResolvers<void>();
+    const reached = Promise.withResolvers<void>();
+    // The policy is held just before it starts Pacemaker, for as long as the command can overtake it.
+    it.runner.units.isActive = async (unit) => {
+      if (unit === "pacemaker") {
+        reached.resolve();
+        await Promise.race([pacemakerStopped.promise, pause(200)]);
+      }
+      return isActive(unit);
+    };
+    const applied = it.module.apply(nodePolicy(), secrets);
+    it.runner.units.stop = async (unit) => {
+      await stop(unit);
+      pacemakerStopped.resolve();
+      await applied;
+    };
+    await reached.promise;
+    expect(await give(it, { verb, object: db2 })).toMatchObject({ code: "ok" });
+    expect([...it.runner.running]).toEqual(running);
+  },
+);
 
 it("does not restart qdevice on a lone node, which would lose quorum", async () => {
   await using it = await createHarness();
