@@ -11,6 +11,7 @@ import { createMembership, type LocalCluster } from "./operations/membership.ts"
 import { createOperationStore, type OperationStore } from "./operations/operation-store.ts";
 import { createCibUpgrader } from "./reconcilers/cib-upgrade.ts";
 import { createDaemonRestarter } from "./reconcilers/crashed-daemons.ts";
+import { createLostChildCheck } from "./reconcilers/lost-children.ts";
 import { createAttributeRestorer } from "./reconcilers/node-attributes.ts";
 import { enforcePause } from "./reconcilers/pause.ts";
 import { createQuorumRestorer } from "./reconcilers/quorum.ts";
@@ -146,6 +147,7 @@ function createMemberTracker(parts: {
     isHung: (id) => member().servers.isDeclaredFailed(id),
   });
   const restartDaemons = createDaemonRestarter({ clock, log, runner });
+  const checkLostChildren = createLostChildCheck({ clock, log });
   const restoreQuorum = createQuorumRestorer(tools);
   const attributes = createAttributeRestorer({ node, clock, log, actions: runner.actions });
   return createTracker({
@@ -162,6 +164,7 @@ function createMemberTracker(parts: {
       const active = member().model === null ? null : member().active.policy;
       void restoreQuorum(view);
       void restartDaemons(member().active.policy, member().tracker.status().daemons);
+      void checkLostChildren(member().tracker.status().daemons);
       void attributes.restore(view);
       void tools.watchdog.supervise(view);
       if (active !== null) void tools.clientMirror.maintain(active);
