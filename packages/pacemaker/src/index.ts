@@ -33,6 +33,7 @@ export * from "./live/crm-mon.ts";
 export * from "./live/daemon-watch.ts";
 export * from "./live/daemons.ts";
 export { logStamp, maxStampAgeMs } from "./live/log-stamp.ts";
+export { processStat } from "./live/process-stat.ts";
 export * from "./live/read-live-state.ts";
 export * from "./live/subscribe.ts";
 export * from "./live/timestamps.ts";

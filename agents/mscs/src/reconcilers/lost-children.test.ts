@@ -54,3 +54,14 @@ it("leaves a daemon alone while its child runs", async () => {
   for (const second of [0, 5, 10]) await checkAt(second);
   expect(kill).not.toHaveBeenCalled();
 });
+
+it("warns once if it cannot list a daemon's children", async () => {
+  const warn = vi.fn();
+  let now = 0;
+  const check = createLostChildCheck(
+    { clock: { monotonicMs: () => now }, log: { ...silentLogger, warn } },
+    async (names) => names.map((name) => ({ name, running: true, pid: 2 ** 31 - 1 })),
+  );
+  for (now of [0, 5_000]) await check([{ name: "pacemaker-fenced", running: true }]);
+  expect(warn.mock.calls).toEqual([[{ error: expect.stringContaining("ENOENT") }, expect.any(String)]]);
+});

@@ -4,7 +4,8 @@
  * fails, which gets a healthy node fenced.
  */
 import { readFileSync } from "node:fs";
-import { type DaemonState, runningDaemons } from "@bulkhead/pacemaker";
+import { errorText } from "@bulkhead/core/fleet";
+import { type DaemonState, processStat, runningDaemons } from "@bulkhead/pacemaker";
 import type { Clock, Logger } from "@bulkhead/runtime";
 
 const affected = ["pacemaker-fenced", "pacemaker-controld"];
@@ -21,12 +22,13 @@ export function createLostChildCheck(
   find: typeof runningDaemons = runningDaemons,
 ): (daemons: readonly DaemonState[]) => Promise<void> {
   let checkAt = Number.NEGATIVE_INFINITY;
+  let hasWarned = false;
   const exited = new Map<string, string[]>();
 
   async function check(names: readonly string[]): Promise<void> {
     for (const { name, pid } of await find(names)) {
       if (pid === null) continue;
-      const zombies = childrenOf(pid).filter(isZombie);
+      const zombies = childrenOf(pid).filter((child) => processStat(child)?.state === "Z");
       // Every child is a zombie for a moment.
       const isLost = zombies.some((child) => exited.get(name)?.includes(child));
       exited.set(name, zombies);
@@ -40,16 +42,18 @@ export function createLostChildCheck(
     if (clock.monotonicMs() < checkAt) return;
     checkAt = clock.monotonicMs() + periodMs;
     const running = affected.filter((name) => daemons.some((each) => each.name === name && each.running));
-    // A process can disappear between any two steps.
-    await check(running).catch(() => undefined);
+    await check(running).catch((error: unknown) => {
+      // A kernel without CONFIG_PROC_CHILDREN fails every check.
+      if (!hasWarned)
+        log.warn(
+          { error: errorText(error) },
+          "cannot check whether Pacemaker has missed the exit of a program",
+        );
+      hasWarned = true;
+    });
   };
 }
 
 function childrenOf(pid: number): string[] {
   return readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").split(" ").filter(Boolean);
-}
-
-function isZombie(pid: string): boolean {
-  // The state follows the name, which is in parentheses and can contain any character.
-  return readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1)?.startsWith("Z") ?? false;
 }

@@ -2,8 +2,8 @@
  * Checks every second whether the Pacemaker and Corosync daemons are running. A known process costs one small
  * read from /proc. All processes are scanned only when a daemon is missing.
  */
-import { readFileSync } from "node:fs";
 import { processesNamed } from "./daemons.ts";
+import { nameLimit, processStat } from "./process-stat.ts";
 
 export interface DaemonState {
   name: string;
@@ -54,24 +54,13 @@ export function createDaemonWatch(
   };
 }
 
-/** The kernel's letter, which is Z for a zombie. Null if the process is gone. */
+/** Null if the process is gone, or its ID belongs to another program now. */
 function stateOf(pid: string, name: string): string | null {
-  try {
-    // /proc involves no disk I/O, and an asynchronous read through the thread pool costs several times as
-    // much.
-    const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-    return stat.split(`(${name.slice(0, 15)}) `)[1]?.charAt(0) ?? null;
-  } catch {
-    return null;
-  }
+  const stat = processStat(pid);
+  return stat?.name === name.slice(0, nameLimit) ? stat.state : null;
 }
 
 /** NaN if the process is gone. */
 function startTicks(pid: string | undefined): number {
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-    return Number(stat.slice(stat.lastIndexOf(")") + 2).split(" ")[19]);
-  } catch {
-    return Number.NaN;
-  }
+  return (pid === undefined ? null : processStat(pid))?.startTicks ?? Number.NaN;
 }

@@ -2,13 +2,12 @@
  * Finds running daemons and installed programs through /proc and the file system, which is cheaper than
  * querying systemd every few seconds.
  */
-import { readFileSync, writeFileSync } from "node:fs";
-import { access, constants, readdir, readFile } from "node:fs/promises";
+import { writeFileSync } from "node:fs";
+import { access, constants, readdir } from "node:fs/promises";
 import { getPriority, setPriority } from "node:os";
+import { setImmediate } from "node:timers/promises";
 import { searchPath } from "../machine/execute.ts";
-
-/** Linux truncates process names to 15 characters. */
-const nameLimit = 15;
+import { nameLimit, processStat } from "./process-stat.ts";
 
 export interface Daemon {
   name: string;
@@ -40,16 +39,10 @@ export function raiseDaemonPriority({ pid }: Daemon): void {
     setPriority(pid, daemonNiceness);
     // With autogroups (see sched(7)), Linux schedules sessions against each other, and niceness applies only
     // within a session.
-    if (isSessionLeader(pid)) writeFileSync(`/proc/${pid}/autogroup`, String(daemonNiceness));
+    if (processStat(pid)?.session === pid) writeFileSync(`/proc/${pid}/autogroup`, String(daemonNiceness));
   } catch {
     // The process has exited, the container lacks the privilege, or the kernel has no autogroups.
   }
-}
-
-function isSessionLeader(pid: number): boolean {
-  // The name in parentheses can contain spaces. It is followed by state, parent, process group and session.
-  const stat = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1);
-  return Number(stat?.split(" ")[3]) === pid;
 }
 
 const lastPids = new Map<string, string>();
@@ -59,17 +52,23 @@ export async function processesNamed(names: readonly string[]): Promise<Map<stri
   const known = new Map<string, string>();
   for (const name of names) {
     const pid = lastPids.get(name);
-    if (pid !== undefined && (await processName(pid)) === name.slice(0, nameLimit)) known.set(name, pid);
+    if (pid !== undefined && processName(pid) === name.slice(0, nameLimit)) known.set(name, pid);
   }
   const found = known.size === names.length ? known : await scanProcesses(names);
   for (const [name, pid] of found) lastPids.set(name, pid);
   return found;
 }
 
+/** Reading this many processes blocks the event loop for a few milliseconds. */
+const batchSize = 200;
+
 async function scanProcesses(names: readonly string[]): Promise<Map<string, string>> {
   const pids = (await readdir("/proc")).filter((entry) => /^\d+$/.test(entry));
-  const running = await Promise.all(pids.map(async (pid) => [await processName(pid), pid] as const));
-  const present = new Map(running);
+  const present = new Map<string, string>();
+  for (const [index, pid] of pids.entries()) {
+    if (index % batchSize === batchSize - 1) await setImmediate();
+    present.set(processName(pid), pid);
+  }
   return new Map(
     names.flatMap((name) => {
       const pid = present.get(name.slice(0, nameLimit));
@@ -79,10 +78,9 @@ async function scanProcesses(names: readonly string[]): Promise<Map<string, stri
 }
 
 /** Returns an empty string if the process has exited or is a zombie. */
-async function processName(pid: string): Promise<string> {
-  const stat = await readFile(`/proc/${pid}/stat`, "utf8").catch(() => "");
-  const [, name = "", state = "Z"] = /\((.*)\) (\S)/.exec(stat) ?? [];
-  return state === "Z" ? "" : name;
+function processName(pid: string): string {
+  const stat = processStat(pid);
+  return stat === null || stat.state === "Z" ? "" : stat.name;
 }
 
 /** Returns the programs that are not in the search path. Absolute paths are checked directly. */
