@@ -33,12 +33,14 @@ export async function inConsole(
   }
 }
 
-/** Opens a page of the console, and saves it as `file` once it shows `text`. */
+/** Opens a page of the console, and saves it as `file` once it has loaded and shows `text`. */
 export async function screenshot(
   page: Page,
   { path, text, file }: { path: string; text: string | RegExp; file: string },
 ): Promise<void> {
   await page.goto(path);
   await expect(page.getByRole("main")).toContainText(text, { timeout: 30_000 });
+  const placeholders = page.getByRole("status").filter({ hasText: /^Loading/ });
+  await expect(placeholders).toHaveCount(0, { timeout: 30_000 });
   if (isRenewing) await page.screenshot({ path: join(checkout, file), animations: "disabled" });
 }
