@@ -149,6 +149,7 @@ export const movedSections: Record<string, Record<string, string>> = {
     "enroll-a-real-machine": "getting-started/install",
   },
   changelog: {
+    "060": "changelog#060-commit-887dac92",
     "050": "changelog#050-commit-a47b2e47",
     "050-commit-27fe8840": "changelog#050-commit-a47b2e47",
     unreleased: "changelog#050-commit-a47b2e47",
