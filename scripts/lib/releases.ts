@@ -5,4 +5,5 @@ export const releases: readonly { version: string; commit: string }[] = [
   { version: "0.3.0", commit: "12d7d249" },
   { version: "0.4.0", commit: "8d86d8a5" },
   { version: "0.5.0", commit: "a47b2e47" },
+  { version: "0.6.0", commit: "9b5bbf75" },
 ];
