@@ -1,5 +1,5 @@
 /** The agent's part of Bulkhead's backups: it sets pgBackRest up, and answers the controller's requests. */
-import type { DatabaseAnswer, DatabaseRequest } from "@bulkhead/core/mscs";
+import type { BackupRequest, DatabaseAnswer } from "@bulkhead/core/mscs";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import type { BundleSecrets } from "@bulkhead/protocol";
 import { type BackupContext, hostOf, installationOf, repositoryOfGroup } from "./context.ts";
@@ -10,10 +10,7 @@ import { stopTask, superviseTask } from "./task-units.ts";
 
 export type { BackupContext } from "./context.ts";
 
-export type BackupRequest = Extract<
-  DatabaseRequest,
-  { ask: "mark" | "planRestore" | "schedule" | "task" | "stopTask" }
->;
+export type { BackupRequest };
 
 let changes: Promise<unknown> = Promise.resolve();
 

@@ -10,6 +10,7 @@ export * from "./adoption/names.ts";
 export type * from "./adoption/report.ts";
 export { scheduleOf } from "./backups/fields.ts";
 export * from "./backups/managed.ts";
+export type * from "./backups/messages.ts";
 export * from "./backups/record.ts";
 export type * from "./backups/report.ts";
 export * from "./backups/restore-choice.ts";

@@ -1,15 +1,13 @@
 /** The `databaseJobs` part of the API context. */
-import type { DatabaseBackupView, DatabaseJobsContext, DatabaseTarget, Missing } from "@bulkhead/api";
-import { utcSecond } from "@bulkhead/core/format";
-import { defaultBackupDirectory, followersOf, judgeCutover } from "@bulkhead/core/mscs";
-import { repositoryIdOf } from "../backups/records.ts";
+import type { DatabaseJobsContext, DatabaseTarget, Missing } from "@bulkhead/api";
+import { judgeCutover } from "@bulkhead/core/mscs";
+import { backupView, decideBackup } from "./backup-requests.ts";
 import { askFollowers, isSourceWritable } from "./cutover.ts";
 import { type Database, findDatabase, observe, type Sources } from "./database.ts";
-import { type JobStarter, type Request, runningBackupJob, type Started } from "./job-starter.ts";
-import { checkAgents, checkLock, checkPair, type Objection, objection, refusalOf } from "./refusals.ts";
-import { isReplacement } from "./replacement-job.ts";
-import { planRestore } from "./restore-plan.ts";
-import { backupJob, followSteps, type PlannedJob, restoreSteps, stepOf } from "./stored-job.ts";
+import { type JobStarter, type Request, type Started } from "./job-starter.ts";
+import { checkLock, checkPair, objection } from "./refusals.ts";
+import { restore, showRestore } from "./restore-requests.ts";
+import { followSteps } from "./stored-job.ts";
 
 type Options = Sources & { starter: JobStarter };
 
@@ -32,84 +30,13 @@ export function databaseJobsService(options: Options): DatabaseJobsContext {
           decideBackup(options, database, input.testOnly),
         ),
       ),
-    planRestore: (input) =>
-      on(input, async (database) => {
-        const planned = await planRestore(options, database, input.at);
-        return "plan" in planned ? planned.plan : { refusals: [refusalOf(database.id, "restored", planned)] };
-      }),
+    planRestore: (input) => on(input, (database) => showRestore(options, database, input)),
     restore: (actor, input) =>
       on(input, (database) => restore(options, { actor, database, verb: "restore" }, input)),
     follow: (actor, input) => on(input, (database) => follow(options, { actor, database, verb: "follow" })),
     cutOver: (actor, input) =>
       on(input, (database) => cutOver(options, { actor, database, verb: "cutover" }, input.isSourceLost)),
   };
-}
-
-function backupView(sources: Sources, database: Database): DatabaseBackupView | null {
-  const { id, pair, group } = database;
-  const { machine, s3, directory } = group.backup ?? {};
-  if (!machine) return null;
-  const { lastTest, lastFailure, testFailure } = sources.backups.records.get(
-    id,
-    repositoryIdOf(pair.cluster, group),
-  );
-  return {
-    machine,
-    place: s3 ? `${s3.endpoint}/${s3.bucket}${directory ?? ""}` : (directory ?? defaultBackupDirectory),
-    lastTest,
-    lastFailure: lastFailure ?? testFailure,
-    runningJob: runningBackupJob(sources, database)?.row.id ?? null,
-  };
-}
-
-function decideBackup(
-  sources: Sources,
-  database: Database,
-  testOnly: boolean,
-): PlannedJob | Objection | { id: string } {
-  const machine = database.group.backup?.machine;
-  if (!machine) return objection("no-backups", database);
-  const running = runningBackupJob(sources, database)?.row;
-  // The first backup starts automatically, usually just before the admin asks for it.
-  const isSameWork =
-    running?.canceledBy === null && stepOf(running, testOnly ? "test" : "back-up") !== undefined;
-  if (running) return isSameWork ? { id: running.id } : objection("busy", running);
-  const replacing = sources.runner
-    .running("database")
-    .find(({ row }) => row.subject === database.id && isReplacement(row));
-  if (replacing) return objection("busy", replacing.row);
-  const live = observe(sources, database);
-  if (!live) return objection("no-report");
-  if (live.primary === null)
-    return objection(followersOf(live.group).length > 0 ? "following" : "no-primary");
-  return (
-    checkAgents(sources, [machine, live.primary]) ??
-    backupJob(database, { hasBackup: !testOnly, hasTest: true })
-  );
-}
-
-async function restore(
-  options: Options,
-  request: Request,
-  { at, confirm }: { at: number | null; confirm: string },
-): Promise<Started> {
-  const { database } = request;
-  const { id } = database;
-  if (confirm.trim().toLowerCase() !== id.toLowerCase())
-    return await options.starter.refuse(request, objection("unconfirmed", id));
-  const planned = checkLock(options, database) ?? (await planRestore(options, database, at));
-  if (!("plan" in planned)) return await options.starter.refuse(request, planned);
-  return await options.starter.start(
-    request,
-    () =>
-      checkLock(options, database) ?? {
-        work: "restore",
-        title: `Restore of ${id}${at === null ? "" : ` to ${utcSecond(at)}`}`,
-        at,
-        wasOffline: observe(options, database)?.group.isOrderedOffline === true,
-        steps: restoreSteps(database, planned.node),
-      },
-  );
 }
 
 async function follow(options: Options, request: Request): Promise<Started> {

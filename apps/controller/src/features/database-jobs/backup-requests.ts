@@ -1,0 +1,52 @@
+/** Answers an admin's requests about a database's backups. */
+import type { DatabaseBackupView } from "@bulkhead/api";
+import { defaultBackupDirectory, followersOf } from "@bulkhead/core/mscs";
+import { repositoryIdOf } from "../backups/records.ts";
+import { type Database, observe, type Sources } from "./database.ts";
+import { runningBackupJob } from "./job-starter.ts";
+import { checkAgents, type Objection, objection } from "./refusals.ts";
+import { isReplacement } from "./replacement-job.ts";
+import { backupJob, type PlannedJob, stepOf } from "./stored-job.ts";
+
+export function backupView(sources: Sources, database: Database): DatabaseBackupView | null {
+  const { id, pair, group } = database;
+  const { machine, s3, directory } = group.backup ?? {};
+  if (!machine) return null;
+  const { lastTest, lastFailure, testFailure } = sources.backups.records.get(
+    id,
+    repositoryIdOf(pair.cluster, group),
+  );
+  return {
+    machine,
+    place: s3 ? `${s3.endpoint}/${s3.bucket}${directory ?? ""}` : (directory ?? defaultBackupDirectory),
+    lastTest,
+    lastFailure: lastFailure ?? testFailure,
+    runningJob: runningBackupJob(sources, database)?.row.id ?? null,
+  };
+}
+
+export function decideBackup(
+  sources: Sources,
+  database: Database,
+  testOnly: boolean,
+): PlannedJob | Objection | { id: string } {
+  const machine = database.group.backup?.machine;
+  if (!machine) return objection("no-backups", database);
+  const running = runningBackupJob(sources, database)?.row;
+  // The first backup starts automatically, usually just before the admin asks for it.
+  const isSameWork =
+    running?.canceledBy === null && stepOf(running, testOnly ? "test" : "back-up") !== undefined;
+  if (running) return isSameWork ? { id: running.id } : objection("busy", running);
+  const replacing = sources.runner
+    .running("database")
+    .find(({ row }) => row.subject === database.id && isReplacement(row));
+  if (replacing) return objection("busy", replacing.row);
+  const live = observe(sources, database);
+  if (!live) return objection("no-report");
+  if (live.primary === null)
+    return objection(followersOf(live.group).length > 0 ? "following" : "no-primary");
+  return (
+    checkAgents(sources, [machine, live.primary]) ??
+    backupJob(database, { hasBackup: !testOnly, hasTest: true })
+  );
+}
