@@ -1,6 +1,6 @@
 /** Replicated PostgreSQL databases: their status, and the work that is done on them. */
 import type { Refusal } from "@bulkhead/core/fleet";
-import type { DatabaseStatus } from "@bulkhead/core/mscs";
+import type { DatabaseStatus, RestoreRequest, TimeRange } from "@bulkhead/core/mscs";
 import type { Actor, Missing } from "./context.ts";
 
 /** A pair, and its group that has the database. */
@@ -49,6 +49,10 @@ export interface DatabaseBackupView {
   lastTest: { passedAt: number; durationMs: number; job: string } | null;
   /** Null if a later job has succeeded. */
   lastFailure: { at: number; message: string; job: string } | null;
+  /** The times that can be restored, oldest first. Null while they are unknown, or the last restore test has failed. */
+  restorable: TimeRange[] | null;
+  /** Why no backup starts until an admin decides. */
+  obstacle: string | null;
   runningJob: string | null;
 }
 
@@ -81,6 +85,10 @@ export interface RestorePlan {
   backupAt: number;
   bytes: number;
   dataDir: string;
+  /** Null if it is not known yet, or the archive has no commit before that time. */
+  lastCommitAt: number | null;
+  /** With these options, `pgbackrest restore` makes a copy of the same data. Null if finding them has taken too long. */
+  copyOptions: string | null;
   /** What will be lost, and what is kept. */
   consequences: string[];
 }
@@ -103,8 +111,8 @@ export interface DatabaseJobsContext {
   /** Null unless Bulkhead takes the backups. The names are spelled as in the plan. */
   backup(target: DatabaseTarget): Promise<DatabaseBackupView | null>;
   backUp(actor: Actor, request: DatabaseTarget & { testOnly: boolean }): StartedJob;
-  planRestore(request: DatabaseTarget & { at: number | null }): Outcome<RestorePlan>;
-  restore(actor: Actor, request: DatabaseTarget & { at: number | null; confirm: string }): StartedJob;
+  planRestore(request: DatabaseTarget & RestoreRequest): Outcome<RestorePlan>;
+  restore(actor: Actor, request: DatabaseTarget & RestoreRequest & { confirm: string }): StartedJob;
   follow(actor: Actor, target: DatabaseTarget): StartedJob;
   cutOver(actor: Actor, request: DatabaseTarget & { isSourceLost: boolean }): StartedJob;
 }

@@ -32,6 +32,8 @@ export const outsideChecks = "outside checks";
 export const poolPauses = "pauses of PgBouncer";
 /** The command `mscs.backup`. */
 export const backupChecks = "backup checks";
+/** Restores that stop at a WAL record, and the requests that watch the backup machines. */
+export const exactRestores = "exact restores";
 
 export { managedDatabases } from "./mscs/databases/fields.ts";
 
@@ -52,6 +54,7 @@ export const supportedFeatures: readonly string[] = [
     outsideChecks,
     poolPauses,
     backupChecks,
+    exactRestores,
     ...featuresOf(clusterShape),
     ...featuresOf(pairShape),
   ]),

@@ -145,6 +145,11 @@ const integrationSlices = [
     // Each starts 32 agents, which need the whole machine.
     args: ["--no-file-parallelism"],
   },
+  {
+    name: "backup-histories",
+    title: "200 restores in random histories",
+    files: /\/backups\/histories\.lab\./,
+  },
   { name: "long-packets", title: "Packets at full size", files: /^(agents\/wlbs|packages\/nft)\// },
   { name: "long-resource-agents", title: "Long tests of resource agents", files: /^agents\/mscs\// },
   { name: "long-integration", title: "Long tests of controllers, the lab and the package", files: /^/ },

@@ -3,17 +3,27 @@
 
 # A standby would recycle these segments, and the new primary counts them as archived.
 keep_unarchived_wal() {
-  local mark segment archive_mode=''
+  local mark segment archive_mode='' keep
   for mark in "$data"/pg_wal/archive_status/*.ready; do
     segment=${mark##*/}
     segment=$data/pg_wal/${segment%.ready}
     [ -e "$segment" ] || continue
     [ "${archive_mode:=$(setting archive_mode)}" = on ] || return 0
+    keep='cp --reflink=auto'
+    ! must_move_wal "$segment" || keep='mv'
     install -d -m 700 -o "$OCF_RESKEY_user" "$data.unarchived" && as_user mkdir -p "$data.unarchived/archive_status" &&
-      as_user cp --reflink=auto "$segment" "$data.unarchived/" && sync -f "$data.unarchived" &&
+      as_user $keep "$segment" "$data.unarchived/" && sync -f "$data.unarchived" &&
       as_user cp "$mark" "$data.unarchived/archive_status/" && mv "$mark" "${mark%.ready}.done" ||
       give_up "$me has WAL that was never archived, and cannot save it in $data.unarchived. Free up space or enlarge the disk."
   done
+}
+
+# must_move_wal FILE: the waiting WAL can take more than the free space. Recovery needs no segment from before the last checkpoint.
+must_move_wal() {
+  local name=${1##*/} redo
+  [ "${#name}" = 24 ] && [ "$(($(stat -f -c '%a * %S' "$1")))" -lt 4294967296 ] || return 1
+  redo=$(as_user "$programs/pg_controldata" "$data" | sed -n "s/^Latest checkpoint's REDO WAL file: *//p")
+  [ -n "$redo" ] && [ "$((0x${name#????????}))" -lt "$((0x${redo#????????}))" ]
 }
 
 retry_archiving() {

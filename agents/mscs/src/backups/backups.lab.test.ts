@@ -14,13 +14,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { DatabaseTask, Mark, TaskState } from "@bulkhead/core/mscs";
 import { execute } from "@bulkhead/pacemaker";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { asPostgres } from "../inspector/postgres/access.ts";
-import { fromPgBackRest } from "../inspector/postgres/backup.ts";
 import { canRunBackups, Site, stanza, target } from "../testing/backup-site.ts";
 import { answerBackupRequest, applyRepositories } from "./index.ts";
 import { asOwner } from "./programs.ts";
 
-const done = { state: "done", message: expect.any(String) as string };
+const done = expect.objectContaining({ state: "done" }) as TaskState;
 const failed = (text: string): TaskState => ({
   state: "failed",
   message: expect.stringContaining(text) as string,
@@ -72,18 +70,8 @@ describe.skipIf(!canRunBackups)("Bulkhead's backups", { timeout: 240_000 }, () =
   it("takes an encrypted backup, which the check of the primary reads", async () => {
     expect(await backUp()).toEqual(done);
     expect(readFileSync(stored("backup/*/backup.info")[0] ?? "", "latin1")).toMatch(/^Salted__/);
-    const { systemId, isArchived } = await site.mark();
-    expect(isArchived).toBe(true);
-    const [archiveCommand = "", current = ""] = (
-      await site.sql("SHOW archive_command; SELECT pg_walfile_name(pg_current_wal_flush_lsn())")
-    ).split("\n");
-    const server = { systemId, archiveCommand, current, segmentBytes: 2 ** 20, waiting: null, history: "" };
-    const report = await fromPgBackRest(
-      ([program = "", ...args]) => asPostgres(execute)(program, args),
-      server,
-      null,
-    );
-    expect(report.result).toBe("ok");
+    expect((await site.mark()).isArchived).toBe(true);
+    expect((await site.report()).result).toBe("ok");
   });
 
   it("keeps the key private, and away from the nodes", () => {
@@ -92,16 +80,11 @@ describe.skipIf(!canRunBackups)("Bulkhead's backups", { timeout: 240_000 }, () =
     );
     expect(statSync(own).mode & 0o777).toBe(0o600);
     expect(readFileSync(nodes, "utf8")).not.toContain("right key");
-    expect(readFileSync(nodes, "utf8")).toMatch(/^archive-push-queue-max=\d{6,}$/m);
   });
 
   it("takes a differential backup with the timer's command, from whichever node is the primary", async () => {
     await site.swapNodes();
-    const unit = readFileSync(
-      join(site.keeper.context.paths.units, `bulkhead-backup-${stanza}-diff.service`),
-      "utf8",
-    );
-    await asOwner(execute, ["sh", "-c", /^ExecStart=(.*)/m.exec(unit)?.[1] ?? "false"]);
+    expect((await site.runTimer("diff")).code).toBe(0);
     expect(stored("backup/*/*D")).toHaveLength(1);
   });
 
@@ -252,6 +235,9 @@ describe.skipIf(!canRunBackups)("Bulkhead's backups", { timeout: 240_000 }, () =
     await site.control("start");
     expect(await backUp()).toEqual(done);
     expect(await test()).toEqual(failed("invalid page"));
+    expect((await site.report()).text).toContain("damaged pages");
+    const { backup } = await site.node.ask({ ask: "planRestore", ...target, at: null, isTrial: true });
+    expect(stored("backup/*/*F").at(-2)).toContain(backup);
   });
 
   it("leaves the peer an empty directory beside its previous data", async () => {

@@ -37,8 +37,17 @@ it.each(["hidden\nrepo1-path=/etc", "hidden ", ""])(
   (encryptionKey) => {
     const host = { node: "witness-1", paths: { config: "/etc", work: "/var" } } as Host;
     const write = (): string =>
-      configText(host, [{ repository: { ...repository, encryptionKey }, database: null }], true);
+      configText(host, [{ repository: { ...repository, encryptionKey }, database: null }], "2.45");
     expect(write).toThrow("repo1-cipher-pass");
     expect(write).not.toThrow("hidden");
   },
 );
+
+it.each([
+  ["2.45", "repo1-retention-diff=2", "repo1-block"],
+  ["2.55.1", "repo1-block=y", "repo1-retention-diff"],
+])("keeps the differential backups of version %s small or few", (version, wanted, unwanted) => {
+  const host = { node: "witness-1", paths: { config: "/etc", work: "/var" } } as Host;
+  const text = configText(host, [{ repository, database: null }], version);
+  expect([text.includes(wanted), text.includes(unwanted)]).toEqual([true, false]);
+});

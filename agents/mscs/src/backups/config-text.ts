@@ -1,6 +1,7 @@
 /** The text of pgBackRest's configuration files. */
 import { join } from "node:path";
 import { backupPort, type Repository } from "@bulkhead/core/fleet";
+import { hasFeature, keptDifferentials } from "@bulkhead/core/mscs";
 import type { BackupPaths, Host } from "./context.ts";
 
 type Options = [name: string, value: string | number][];
@@ -8,7 +9,7 @@ type Options = [name: string, value: string | number][];
 /** A repository with its secrets. `database` is null on its backup machine. */
 export interface Member {
   repository: Repository;
-  database: { data: string; queueBytes: number } | null;
+  database: { data: string; major: number } | null;
 }
 
 export const tlsFiles = ({ config }: BackupPaths): Record<"caCert" | "cert" | "key", string> => ({
@@ -62,7 +63,7 @@ function s3Options({ s3 }: Repository): Options {
   ];
 }
 
-function stanzaOptions({ repository, database }: Member, paths: BackupPaths, canBundle: boolean): Options {
+function stanzaOptions({ repository, database }: Member, paths: BackupPaths, version: string): Options {
   const { s3, machine, directory, encryptionKey, keepDays, port } = repository;
   const storage: Options = [
     ["repo1-path", directory.replace(/(?<=.)\/+$/, "")],
@@ -75,14 +76,14 @@ function stanzaOptions({ repository, database }: Member, paths: BackupPaths, can
       ...storage,
       ["repo1-retention-full-type", "time"],
       ["repo1-retention-full", keepDays],
-      ...(canBundle ? ([["repo1-bundle", "y"]] satisfies Options) : []),
+      ...(hasFeature(version, "bundles") ? ([["repo1-bundle", "y"]] satisfies Options) : []),
+      hasFeature(version, "blocks") ? ["repo1-block", "y"] : ["repo1-retention-diff", keptDifferentials],
     ];
   return [
     ...(s3 ? storage : hostOptions("repo1-host", machine.address, paths)),
     ["pg1-path", database.data],
     ["pg1-port", port],
     ["pg1-socket-path", paths.sockets],
-    ["archive-push-queue-max", database.queueBytes],
   ];
 }
 
@@ -96,11 +97,7 @@ export function clientsOf(repositories: readonly Repository[], own: string): Map
   return clients;
 }
 
-export function configText(
-  { node: own, paths }: Host,
-  members: readonly Member[],
-  canBundle: boolean,
-): string {
+export function configText({ node: own, paths }: Host, members: readonly Member[], version: string): string {
   const repositories = members.map(({ repository }) => repository);
   return [
     "# Written by bulkhead-agent from the fleet file. Changes are overwritten.\n",
@@ -119,10 +116,12 @@ export function configText(
       ]),
     ]),
     // They wait this long for a node that is down, and then continue with the other one.
-    ...["stanza-create", "backup"].map((command) => section(`global:${command}`, [["io-timeout", 15]])),
+    ...["stanza-create", "stanza-upgrade", "backup"].map((command) =>
+      section(`global:${command}`, [["io-timeout", 15]]),
+    ),
     // A primary's shutdown waits for its archiver.
     section("global:archive-push", [["io-timeout", 10]]),
-    ...members.map((member) => section(member.repository.stanza, stanzaOptions(member, paths, canBundle))),
+    ...members.map((member) => section(member.repository.stanza, stanzaOptions(member, paths, version))),
   ].join("");
 }
 

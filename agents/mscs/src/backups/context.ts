@@ -3,6 +3,7 @@ import type { Repository } from "@bulkhead/core/fleet";
 import { declaredDirectory } from "@bulkhead/core/mscs";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import { type Execute, execute } from "@bulkhead/pacemaker";
+import { type Logger, silentLogger } from "@bulkhead/runtime";
 
 /** The answer of the resource agent's action `locate`. */
 export interface Installation {
@@ -30,6 +31,7 @@ export interface BackupContext {
   policy: NodePolicy | null;
   /** Rejects with the reason if the resource of that policy has no usable installation on this node. */
   locate(policy: NodePolicy, group: string, resource: string): Promise<Installation>;
+  log?: Logger;
   /** Tests override these two. */
   run?: Execute;
   paths?: BackupPaths;
@@ -45,7 +47,12 @@ export const defaultPaths: BackupPaths = {
 };
 
 export function hostOf(context: BackupContext): Host {
-  return { ...context, run: context.run ?? execute, paths: context.paths ?? defaultPaths };
+  return {
+    ...context,
+    log: context.log ?? silentLogger,
+    run: context.run ?? execute,
+    paths: context.paths ?? defaultPaths,
+  };
 }
 
 /** The repository of a stanza whose backups this machine takes. */

@@ -1,24 +1,37 @@
 /** The agent's part of Bulkhead's backups: it sets pgBackRest up, and answers the controller's requests. */
-import type { BackupRequest, DatabaseAnswer } from "@bulkhead/core/mscs";
+import { dirname } from "node:path";
+import { type BackupRequest, type DatabaseAnswer, rangesOf, spansOf } from "@bulkhead/core/mscs";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import type { BundleSecrets } from "@bulkhead/protocol";
-import { type BackupContext, hostOf, installationOf, repositoryOfGroup } from "./context.ts";
+import {
+  type BackupContext,
+  hostOf,
+  installationOf,
+  repositoryOfGroup,
+  repositoryOfStanza,
+} from "./context.ts";
 import { writeMark } from "./mark.ts";
+import { Repository, readStanzas } from "./repository.ts";
 import { planRestore } from "./restore-plan.ts";
-import { schedule, setUp } from "./setup.ts";
+import { repositoryDisk, shortageIn } from "./room.ts";
+import { schedule } from "./setup.ts";
+import { expectedVersion } from "./software.ts";
 import { stopTask, superviseTask } from "./task-units.ts";
+import { Upkeep } from "./upkeep.ts";
 
 export type { BackupContext } from "./context.ts";
-
 export type { BackupRequest };
 
-let changes: Promise<unknown> = Promise.resolve();
+/** What was read by then is kept for the next request. */
+const rangesMs = 45_000;
 
-/** Files and units change one request at a time. */
-function inTurn<Result>(change: () => Promise<Result>): Promise<Result> {
-  const result = changes.then(change);
-  changes = result.catch(() => {});
-  return result;
+/** By state directory, because a test runs several machines in one process. */
+const upkeeps = new Map<string, Upkeep>();
+
+function upkeepOf({ stateDir }: BackupContext): Upkeep {
+  const upkeep = upkeeps.get(stateDir) ?? new Upkeep();
+  upkeeps.set(stateDir, upkeep);
+  return upkeep;
 }
 
 /** Without repositories in the policy, it removes the configuration and the units. It never removes a backup. */
@@ -27,7 +40,7 @@ export function applyRepositories(
   policy: NodePolicy,
   secrets: BundleSecrets,
 ): Promise<void> {
-  return inTurn(() => setUp(hostOf({ ...context, policy }), secrets));
+  return upkeepOf(context).apply(hostOf({ ...context, policy }), secrets);
 }
 
 /** Rejects with a message for the admin. */
@@ -35,24 +48,56 @@ export async function answerBackupRequest(
   context: BackupContext,
   request: BackupRequest,
 ): Promise<DatabaseAnswer<BackupRequest["ask"]>> {
-  const host = hostOf(context);
+  const [host, upkeep] = [hostOf(context), upkeepOf(context)];
+  const { changes, cache } = upkeep;
   switch (request.ask) {
     case "mark":
       return writeMark(host, repositoryOfGroup(host, request.group), await installationOf(host, request));
     case "planRestore": {
-      const { stanza } = repositoryOfGroup(host, request.group);
-      const installation = await installationOf(host, request);
-      const { backup } = await planRestore({ ...host, stanza }, installation, request.at);
-      const { label, finishedAt, bytes } = backup;
-      return { backup: label, backupAt: finishedAt, bytes, dataDir: installation.data };
+      const { at, backup = null, isTrial = false } = request;
+      const [place, installation] = [
+        repositoryOfGroup(host, request.group),
+        await installationOf(host, request),
+      ];
+      return planRestore(host, { place, installation, cache }, { at, backup, isTrial });
+    }
+    case "room":
+      return {
+        shortage: await shortageIn(dirname((await installationOf(host, request)).data), request.bytes),
+      };
+    case "restorable": {
+      const repository = new Repository(
+        { ...host, stanza: repositoryOfGroup(host, request.group).stanza },
+        cache,
+      );
+      const archives = await repository.archives((await installationOf(host, request)).major);
+      return {
+        ranges: rangesOf(await repository.read(spansOf(archives, request), AbortSignal.timeout(rangesMs))),
+      };
+    }
+    case "backupCheck":
+      return {
+        version: await expectedVersion(host.run),
+        disk: request.directory === null ? null : await repositoryDisk(host.run, request.directory),
+      };
+    case "backupStatus":
+      return upkeep.status(host, request.stanza);
+    case "stanzas": {
+      const { stanza } = repositoryOfStanza(host, request.stanza);
+      const isOthers = (name: string): boolean =>
+        name !== stanza && (host.policy?.repositories ?? []).some((one) => one.stanza === name);
+      return { stanzas: (await readStanzas({ ...host, stanza })).filter(({ name }) => !isOthers(name)) };
     }
     case "schedule":
-      await inTurn(() => schedule(host, request));
+      await changes.run(async () => {
+        if (upkeep.server === null) throw new Error(`${host.node} has not set up pgBackRest yet.`);
+        await schedule(host, upkeep.server, request);
+      });
       return {};
     case "task":
-      return inTurn(() => superviseTask(host, request));
+      return changes.run(() => superviseTask(host, request));
     case "stopTask":
-      await inTurn(() => stopTask(host, request.id));
+      await changes.run(() => stopTask(host, request.id));
       return {};
   }
 }

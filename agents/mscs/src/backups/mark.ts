@@ -9,14 +9,10 @@ import { asOwner } from "./programs.ts";
 
 const archiveWaitMs = 20_000;
 
-/**
- * Recovery to a time stops at the first commit after that time, and fails if there is none. So the mark begins with a commit. The name
- * of the restore point has its position, for `positionOfMark`.
- */
-const markScript = (token: string): string => `SET default_transaction_read_only = off;
-SET synchronous_commit = local;
-SELECT txid_current() AS xid \\gset
-SELECT 'bulkhead-' || replace(pg_current_wal_insert_lsn()::text, '/', '-') || '-${token}' AS point \\gset
+/** Its time proves that the archive has every earlier commit. Its name has its position, for `positionOfMark`. */
+const markScript = (
+  token: string,
+): string => `SELECT 'bulkhead-' || replace(pg_current_wal_insert_lsn()::text, '/', '-') || '-${token}' AS point \\gset
 SELECT pg_walfile_name(pg_create_restore_point(:'point')) AS segment \\gset
 SELECT pg_switch_wal() AS switched \\gset
 SELECT json_build_object('point', :'point', 'segment', :'segment',
@@ -43,7 +39,7 @@ export async function writeMark(
   const deadline = performance.now() + archiveWaitMs;
   let isArchived = false;
   while (!isArchived && performance.now() < deadline) {
-    await sleep(250);
+    await sleep(100);
     isArchived = (await ask(archived)).trim() === "t";
   }
   return { ...mark, major, timeline: timelineOf(segment), isArchived };

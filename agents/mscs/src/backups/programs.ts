@@ -53,8 +53,37 @@ export function pgBackRestOptions({ paths, stanza }: Stanza, file = configFile(p
   return [`--config=${file}`, `--stanza=${stanza}`, "--log-level-console=off", "--log-level-stderr=error"];
 }
 
-/** For the commands that only read a little. */
+/** For the commands that only read. */
+export const readingCommand = (stanza: Stanza): [string, ...string[]] => [
+  "pgbackrest",
+  ...pgBackRestOptions(stanza),
+  "--io-timeout=10",
+];
+
+export const briefly: ExecuteOptions = { timeoutMs: 60_000 };
+
 export function askPgBackRest(stanza: Stanza, args: readonly string[]): Promise<string> {
-  const options = [...pgBackRestOptions(stanza), "--io-timeout=10"];
-  return asOwner(stanza.run, ["pgbackrest", ...options, ...args], { timeoutMs: 60_000 });
+  return asOwner(stanza.run, [...readingCommand(stanza), ...args], briefly);
+}
+
+/** Reads a line of pg_controldata by its label. */
+export async function readControl(
+  run: Execute,
+  programs: string,
+  data: string,
+): Promise<(label: string) => string> {
+  const lines = (await asOwner(run, [`${programs}/pg_controldata`, data])).split("\n");
+  return (label) =>
+    lines
+      .find((line) => line.startsWith(`${label}:`))
+      ?.slice(label.length + 1)
+      .trim() ?? "";
+}
+
+/** For PGOPTIONS. A limit that is meant for the application's sessions would end a backup or a test. */
+export function withoutTimeouts(major: number): string {
+  const since = { statement: 0, lock: 0, idle_in_transaction_session: 0, idle_session: 14, transaction: 17 };
+  return Object.entries(since)
+    .flatMap(([name, first]) => (major >= first ? `-c ${name}_timeout=0` : []))
+    .join(" ");
 }

@@ -3,7 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type StoredBackup, timelineOf } from "@bulkhead/core/mscs";
+import { historyName, type StoredBackup, type Timeline } from "@bulkhead/core/mscs";
 import { type Execution, executeOk } from "@bulkhead/pacemaker";
 import { shellWords } from "@bulkhead/runtime";
 import { asPostgres } from "../inspector/postgres/access.ts";
@@ -12,16 +12,18 @@ import {
   emptyDirectory,
   outputOf,
   pgBackRestOptions,
+  readControl,
   type Stanza,
   untimed,
+  withoutTimeouts,
   writeAsOwner,
 } from "./programs.ts";
-import { checkRoom } from "./restore-plan.ts";
 
 export interface Copy extends Stanza {
   /** Belongs to postgres, and has everything that is written. */
   directory: string;
   programs: string;
+  major: number;
   /** For the server's environment. */
   environment?: string[];
 }
@@ -36,20 +38,15 @@ export const dataOf = ({ directory }: Pick<Copy, "directory">): string => join(d
 /** The admin's ALTER SYSTEM settings, which would override those of the private server. */
 export const savedOverridesOf = ({ directory }: Copy): string => join(directory, "postgresql.auto.conf");
 
-/** A timeline that began before archiving did has no history file, so PostgreSQL would not accept its number. */
-export const timelineName = (id: number, { lastSegment }: StoredBackup): string =>
-  id === timelineOf(lastSegment) ? "current" : String(id);
-
 function privateOptions(copy: Copy): string[] {
   return [...pgBackRestOptions(copy), `--lock-path=${copy.directory}/lock`];
 }
 
 /** pgBackRest verifies the checksum of every file. */
-export async function restoreFiles(copy: Copy, backup: StoredBackup, timeline: number): Promise<void> {
+export async function restoreFiles(copy: Copy, backup: StoredBackup): Promise<void> {
   const { run, directory } = copy;
   const data = dataOf(copy);
   await emptyDirectory(run, directory);
-  await checkRoom(directory, backup.bytes);
   await asOwner(run, ["mkdir", "-m", "700", data]);
   const restored = await asPostgres(run)(
     "pgbackrest",
@@ -58,7 +55,8 @@ export async function restoreFiles(copy: Copy, backup: StoredBackup, timeline: n
       `--pg1-path=${data}`,
       `--spool-path=${directory}/spool`,
       `--set=${backup.label}`,
-      `--target-timeline=${timelineName(timeline, backup)}`,
+      // The private server has its own target.
+      "--target-timeline=current",
       `--tablespace-map-all=${directory}/tablespaces`,
       "--process-max=2",
       "restore",
@@ -72,14 +70,18 @@ export async function restoreFiles(copy: Copy, backup: StoredBackup, timeline: n
   await asOwner(run, ["sh", "-c", `umask 077; ${script}`, "sh", data, savedOverridesOf(copy)]);
 }
 
-/** Reads a line of pg_controldata by its label. */
-export async function readControl(copy: Copy): Promise<(label: string) => string> {
-  const lines = (await asOwner(copy.run, [`${copy.programs}/pg_controldata`, dataOf(copy)])).split("\n");
-  return (label) =>
-    lines
-      .find((line) => line.startsWith(`${label}:`))
-      ?.slice(label.length + 1)
-      .trim() ?? "";
+export const controlOf = (copy: Copy): ReturnType<typeof readControl> =>
+  readControl(copy.run, copy.programs, dataOf(copy));
+
+export const walOf = (copy: Copy, name: string): string => join(dataOf(copy), "pg_wal", name);
+
+/** PostgreSQL uses it if the archive lacks that history, as it does if the timeline began before archiving did. */
+export function provideHistory(copy: Copy, { id, history }: Timeline): Promise<void> {
+  return writeAsOwner(copy.run, walOf(copy, historyName(id)), history);
+}
+
+export function fetchCommand(copy: Copy): [string, ...string[]] {
+  return ["pgbackrest", ...privateOptions(copy), `--pg1-path=${dataOf(copy)}`, "archive-get"];
 }
 
 /** The settings that the WAL records, and their labels. With other values, the end of recovery would record a change. */
@@ -95,13 +97,9 @@ const recordedSettings = {
 };
 
 async function configure(copy: Copy, sockets: string, own: Settings): Promise<string> {
-  const control = await readControl(copy);
-  const fetch = shellWords([
-    "pgbackrest",
-    ...privateOptions(copy),
-    `--pg1-path=${dataOf(copy)}`,
-    "archive-get",
-  ]);
+  const control = await controlOf(copy);
+  const fetch = shellWords(fetchCommand(copy));
+  const twoSegmentsMb = (2 * Number(control("Bytes per WAL segment"))) / 2 ** 20;
   const settings: Settings = {
     ...Object.fromEntries(
       Object.entries(recordedSettings).map(([name, label]) => [name, control(`${label} setting`)]),
@@ -116,8 +114,9 @@ async function configure(copy: Copy, sockets: string, own: Settings): Promise<st
     // A subscription would consume the changes that production waits for.
     max_logical_replication_workers: "0",
     max_replication_slots: "256",
-    max_wal_size: "256MB",
-    min_wal_size: "32MB",
+    ...(copy.major >= 18 && { max_active_replication_origins: "256" }),
+    max_wal_size: `${Math.max(256, twoSegmentsMb)}MB`,
+    min_wal_size: `${Math.max(32, twoSegmentsMb)}MB`,
     log_line_prefix: "",
     log_timezone: "UTC",
     // PostgreSQL takes every exit code up to 125 for the end of the archive. Only 1 means that.
@@ -199,13 +198,13 @@ export function promoteAt<Result>(
     try {
       while ((await asPostgres(run)(`${programs}/pg_isready`, address)).code !== 0) {
         if (server.hasExited) throw await failureOf(copy);
-        await sleep(250);
+        await sleep(100);
       }
       return await use(async (database, stdin) => {
         const psql = [`${programs}/psql`, "-XqAtw", "--set=ON_ERROR_STOP=1", ...address];
         const environment = [
           `PGDATABASE=${database}`,
-          `PGOPTIONS=${sessionOptions}`,
+          `PGOPTIONS=${sessionOptions.map((option) => `-c ${option}`).join(" ")} ${withoutTimeouts(copy.major)}`,
           "PGCLIENTENCODING=UTF8",
         ];
         return outputOf(
@@ -223,12 +222,9 @@ export function promoteAt<Result>(
 /** They override what the admin has set for a database or a role. As a replica, the session fires no event triggers. */
 const sessionOptions = [
   "search_path=pg_catalog",
-  "statement_timeout=0",
   "default_transaction_read_only=off",
   "session_replication_role=replica",
   "session_preload_libraries=",
   "local_preload_libraries=",
   "role=none",
-]
-  .map((option) => `-c ${option}`)
-  .join(" ");
+];

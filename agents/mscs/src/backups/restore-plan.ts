@@ -1,83 +1,115 @@
-/** Reads a repository, and decides whether and from which backup a restore can start. */
-import { readdir, statfs } from "node:fs/promises";
+/** Decides whether and from which backup a node can restore a time, and what that restore would have. It changes no data. */
+import { readdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { errorText } from "@bulkhead/core/fleet";
-import { chooseRestore, type RestoreChoice, type Timeline, timelineOf } from "@bulkhead/core/mscs";
-import { contentOfStanza, type StanzaContent } from "@bulkhead/core/mscs/pgbackrest";
-import type { Installation } from "./context.ts";
-import { askPgBackRest, exists, type Stanza } from "./programs.ts";
+import { type Repository as Place, render } from "@bulkhead/core/fleet";
+import {
+  chooseRestore,
+  type DatabaseAnswer,
+  expectedBytes,
+  findEnd,
+  lsnOf,
+  type RestoreChoice,
+  type RestoreEnd,
+  type RestoreRequest,
+  type StoredBackup,
+  targetOf,
+  timelineOf,
+} from "@bulkhead/core/mscs";
+import { psqlCommand } from "../inspector/postgres/queries.ts";
+import type { Host, Installation } from "./context.ts";
+import { writeMark } from "./mark.ts";
+import { askPgBackRest, asOwner, exists, readControl, type Stanza } from "./programs.ts";
+import { type ArchiveCache, Repository } from "./repository.ts";
+import { checkRoom, sizeOfData } from "./room.ts";
+import { stagingOf } from "./staging.ts";
 
-const megabyte = 1024 * 1024;
-/** For the WAL that is replayed, and for the machine's other work. */
-const spareBytes = 512 * megabyte;
+/** The WAL can go on for hours without a commit, and an admin is waiting for the plan. */
+const searchMs = 15_000;
 
-export async function readStanza(stanza: Stanza): Promise<StanzaContent> {
-  const content = await askPgBackRest(stanza, ["--output=json", "info"])
-    .then(contentOfStanza)
-    .catch(errorText);
-  if (typeof content === "string")
-    throw new Error(
-      `The backup repository cannot be read. Check that it is reachable, and that the encryption key is the one it was created with. pgBackRest reports: ${content.replaceAll(/[^!-~]+/g, " ").slice(0, 300)}`,
-    );
-  if (content === null || content.backups.length === 0)
-    throw new Error(`The stanza ${stanza.stanza} has no backup. Take one first.`);
-  return content;
-}
-
-export async function readTimelines(
-  stanza: Stanza,
-  { archive, backups }: StanzaContent,
-): Promise<(Timeline & { archivedAt: number })[]> {
-  const listing = await askPgBackRest(stanza, ["--output=json", "--filter=\\.history$", "repo-ls", archive]);
-  const oldest = Math.min(...backups.map(({ lastSegment }) => timelineOf(lastSegment)));
-  const timelines = [];
-  for (const [name, { time }] of Object.entries(JSON.parse(listing) as Record<string, { time?: number }>)) {
-    if (!/^[0-9A-F]{8}\.history$/.test(name) || time === undefined || timelineOf(name) < oldest) continue;
-    const history = await askPgBackRest(stanza, ["repo-get", `${archive}/${name}`]);
-    timelines.push({ id: timelineOf(name), history, archivedAt: time * 1000 });
-  }
-  return timelines;
-}
-
-export async function checkRoom(directory: string, bytes: number): Promise<void> {
-  const { bavail, bsize } = await statfs(directory);
-  const [needed, free] = [
-    Math.ceil((bytes * 1.1 + spareBytes) / megabyte),
-    Math.floor((bavail * bsize) / megabyte),
-  ];
-  if (free < needed)
-    throw new Error(
-      `The restore needs ${needed} MB in ${directory}, but only ${free} MB are free. Free up space or enlarge the disk.`,
-    );
-}
-
-export const stagingOf = (data: string): string => `${data}.bulkhead-restore`;
-
-/** Rejects with the reason why this node cannot restore that time. It changes nothing. */
-export async function planRestore(
-  stanza: Stanza,
-  { data, major }: Installation,
-  at: number | null,
+/** Rejects with the reason. `archiveMore` makes the primary archive its WAL up to the present, and resolves with false if it cannot. */
+export async function choose(
+  repository: Repository,
+  request: RestoreRequest & Pick<Installation, "major">,
+  archiveMore?: (systemId: string) => Promise<boolean>,
 ): Promise<RestoreChoice> {
-  const content = await readStanza(stanza);
-  if (content.major !== major)
-    throw new Error(
-      `The backups are of PostgreSQL ${content.major}, but this node has version ${major}. Install version ${content.major} on both nodes.`,
-    );
-  const choice = chooseRestore(content.backups, await readTimelines(stanza, content), at);
-  if (choice === null) {
-    const oldest = new Date(Math.min(...content.backups.map(({ finishedAt }) => finishedAt)) + 1_000);
-    throw new Error(`No backup leads to that time. The oldest backup finished at ${oldest.toISOString()}.`);
-  }
-  const details = await askPgBackRest(stanza, ["--output=json", `--set=${choice.backup.label}`, "info"]);
+  const archives = await repository.archives(request.major);
+  const choice = await repository.read(chooseRestore(archives, request));
+  if (!("objection" in choice)) return choice;
+  if (choice.isAfterEnd && (await archiveMore?.(archives.at(-1)?.systemId ?? "")))
+    return choose(repository, request);
+  throw new Error(render(choice.objection));
+}
+
+export async function hasTablespaces(
+  stanza: Stanza,
+  data: string,
+  { label }: StoredBackup,
+): Promise<boolean> {
+  const details = await askPgBackRest(stanza, ["--output=json", `--set=${label}`, "info"]);
   const [{ backup }] = JSON.parse(details) as [{ backup: { tablespace?: unknown[] | null }[] }];
-  const tablespaces = await readdir(join(data, "pg_tblspc")).catch(() => []);
-  if (tablespaces.length > 0 || backup.some(({ tablespace }) => tablespace?.length))
-    throw new Error(
-      "The database has tablespaces, which Bulkhead cannot set aside. Restore it with pgBackRest: see docs/guides/pgbackrest.md.",
-    );
+  const own = await readdir(join(data, "pg_tblspc")).catch(() => []);
+  return own.length > 0 || backup.some(({ tablespace }) => tablespace?.length);
+}
+
+export const tablespacesError = (): Error =>
+  new Error(
+    "The database has tablespaces, which Bulkhead cannot set aside. Restore it with pgBackRest: see docs/guides/pgbackrest.md.",
+  );
+
+function copyOptions(choice: RestoreChoice, end: RestoreEnd, backup: StoredBackup): string {
+  const { position } = targetOf(choice, end, backup);
+  const { id } = choice.era.timeline;
+  const target = position === null ? "--type=immediate" : `--type=lsn --target=${lsnOf(position)}`;
+  return `--set=${backup.label} ${target} --target-timeline=${id === timelineOf(backup.lastSegment) ? "current" : id}`;
+}
+
+const dependentsSql = `SELECT json_build_object(
+  'slots', ARRAY(SELECT slot_name FROM pg_replication_slots WHERE NOT temporary AND slot_name <> 'bulkhead' ORDER BY 1 LIMIT 100),
+  'subscriptions', ARRAY(SELECT json_build_object('name', subname, 'database', datname)
+    FROM pg_subscription JOIN pg_database d ON d.oid = subdbid ORDER BY subname LIMIT 100))`;
+
+type Plan = DatabaseAnswer<"planRestore">;
+
+export async function planRestore(
+  host: Host,
+  { place, installation, cache }: { place: Place; installation: Installation; cache: ArchiveCache },
+  { isTrial, ...request }: RestoreRequest & { isTrial: boolean },
+): Promise<Plan> {
+  const { run, paths } = host;
+  const { data, programs, major } = installation;
+  const stanza = { run, paths, stanza: place.stanza };
+  const repository = new Repository(stanza, cache);
+  const archiveMore = async (systemId: string): Promise<boolean> =>
+    (await readControl(run, programs, data))("Database system identifier") === systemId &&
+    (await writeMark(host, place, installation)).isArchived;
+  const choice = await choose(repository, { ...request, major }, (id) => archiveMore(id).catch(() => false));
+  const [backup] = choice.backups;
+  if (backup === undefined) throw new Error("No backup leads to that time.");
+  if ((await hasTablespaces(stanza, data, backup)) && !isTrial) throw tablespacesError();
+  const expected = expectedBytes(choice, backup, await sizeOfData(run, data));
   // If an earlier attempt has left a copy, the free space is checked later, after that copy has been removed.
-  if (!(await exists(stanza.run, join(stagingOf(data), "data"))))
-    await checkRoom(dirname(data), choice.backup.bytes);
-  return choice;
+  if (!isTrial && !(await exists(run, join(stagingOf(data), "data"))))
+    await checkRoom(dirname(data), expected);
+  const signal = AbortSignal.timeout(searchMs);
+  const end = await repository.read(findEnd(choice), signal).catch((error: unknown) => {
+    if (!signal.aborted) throw error;
+    return null;
+  });
+  const psql = psqlCommand({ programs, port: place.port, socketDirectory: paths.sockets }, "postgres");
+  // A server that is down has nothing to list.
+  const dependents = await asOwner(run, ["env", ...psql, "-c", dependentsSql], {}).catch(
+    () => '{ "slots": [], "subscriptions": [] }',
+  );
+  return {
+    backup: backup.label,
+    backupAt: backup.finishedAt,
+    isDamaged: backup.isDamaged,
+    bytes: backup.bytes,
+    expectedBytes: expected,
+    dataDir: data,
+    // The end of the archive moves on until the service is offline.
+    lastCommitAt: request.at !== null && end?.lastCommitAt ? Math.floor(end.lastCommitAt) : null,
+    copyOptions: end && copyOptions(choice, end, backup),
+    ...(JSON.parse(dependents) as Pick<Plan, "slots" | "subscriptions">),
+  };
 }

@@ -1,34 +1,40 @@
 /** Proves a backup: restores it, replays the archive to the primary's mark, and reads every page. */
 import { join } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
-import { leadsTo, type Mark, type StoredBackup, timelineOf } from "@bulkhead/core/mscs";
+import {
+  leadsTo,
+  lineageOf,
+  type Mark,
+  positionOf,
+  type StoredBackup,
+  timelineOf,
+} from "@bulkhead/core/mscs";
 import { asPostgres } from "../inspector/postgres/access.ts";
 import { positionOfMark } from "./mark.ts";
 import { asOwner, emptyDirectory, type Stanza } from "./programs.ts";
-import { type Copy, promoteAt, type Query, restoreFiles, roomForPrepared, timelineName } from "./replay.ts";
-import { readStanza } from "./restore-plan.ts";
+import { type Copy, promoteAt, provideHistory, type Query, restoreFiles, roomForPrepared } from "./replay.ts";
+import { readStanza } from "./repository.ts";
+import { checkRoom, whileRoom } from "./room.ts";
 import { findServer } from "./software.ts";
 import type { Progress } from "./task-records.ts";
-
-const numberOf = (position: string): bigint =>
-  position.split("/").reduce((sum, part) => (sum << 32n) + BigInt(`0x${part}`), 0n);
 
 /** A scheduled backup can finish after the mark was written. */
 function isAfter({ position, lastSegment }: StoredBackup, mark: Mark): boolean {
   const marked = positionOfMark(mark);
   if (position === null || marked === null || timelineOf(lastSegment) !== mark.timeline) return false;
-  return numberOf(position) > numberOf(marked);
+  return positionOf(position) > positionOf(marked);
 }
 
 async function backupToTest(stanza: Stanza, mark: Mark): Promise<StoredBackup> {
-  const { systemId, backups } = await readStanza(stanza);
+  const { systemId, backups = [] } = (await readStanza(stanza)).at(-1) ?? {};
   if (systemId !== mark.systemId)
     throw new Error(
       `The backups are of another database: their system identifier is ${systemId}, and the primary's is ${mark.systemId}. Restore them, or set a new backup.stanza for this database.`,
     );
+  if (backups.length === 0) throw new Error("This database has no backup yet. Take one first.");
   const backup = backups.findLast((one) => !isAfter(one, mark));
   if (backup === undefined) throw new Error("The first backup finished during the test. Run the test again.");
-  if (!leadsTo(backup, { id: mark.timeline, history: mark.history }))
+  if (!leadsTo(backup, lineageOf({ id: mark.timeline, history: mark.history })))
     throw new Error(
       `The latest backup, ${backup.label}, is from a timeline that the database has left, as it does in a restore. Take a new backup.`,
     );
@@ -43,37 +49,52 @@ export async function testRestore(
   const programs = await findServer(stanza.run, mark.major);
   if (programs === null) throw new Error(`PostgreSQL ${mark.major} is not installed on the backup machine.`);
   const backup = await backupToTest(stanza, mark);
-  const copy: Copy = { ...stanza, programs };
+  const { run, directory } = stanza;
+  await emptyDirectory(run, directory);
+  await checkRoom(directory, backup.bytes);
+  const copy: Copy = { ...stanza, programs, major: Number(mark.major) };
   try {
-    await report(`Restoring the backup ${backup.label}.`);
-    await restoreFiles(copy, backup, mark.timeline);
-    const environment = await provideLocales(copy, mark.locales);
-    await report("Replaying the WAL.");
-    const settings = {
-      ...roomForPrepared,
-      archive_mode: "off",
-      fsync: "off",
-      recovery_target_name: mark.point,
-      recovery_target_timeline: timelineName(mark.timeline, backup),
-    };
-    const state = { isReplayed: false };
-    const pages = await promoteAt({ ...copy, environment }, settings, async (query) => {
-      state.isReplayed = true;
-      await report("Checking the pages.");
-      return checkDatabases(query, Number(mark.major));
-    }).catch((error: unknown) => {
-      if (state.isReplayed) throw error;
-      const cause = mark.isArchived
-        ? "A WAL segment may be missing or damaged. Take a new backup."
-        : "The primary has not archived its latest WAL. Check the server's log.";
-      throw new Error(
-        `The WAL doesn't lead from the backup ${backup.label} to the primary's position. ${cause} ${errorText(error)}`,
-      );
-    });
+    const pages = await whileRoom(run, directory, (guarded) =>
+      checkBackup({ ...copy, run: guarded }, { backup, mark }, report),
+    );
     return `Restored the backup ${backup.label}, replayed its WAL to the primary's position, and checked ${pages} pages.`;
   } finally {
-    await emptyDirectory(copy.run, copy.directory);
+    await emptyDirectory(run, directory);
   }
+}
+
+/** Resolves with the number of pages. */
+async function checkBackup(
+  copy: Copy,
+  { backup, mark }: { backup: StoredBackup; mark: Mark },
+  report: Progress,
+): Promise<number> {
+  await report(`Restoring the backup ${backup.label}.`);
+  await restoreFiles(copy, backup);
+  await provideHistory(copy, { id: mark.timeline, history: mark.history });
+  const environment = await provideLocales(copy, mark.locales);
+  await report("Replaying the WAL.");
+  const settings = {
+    ...roomForPrepared,
+    archive_mode: "off",
+    fsync: "off",
+    recovery_target_name: mark.point,
+    recovery_target_timeline: `${mark.timeline}`,
+  };
+  const state = { isReplayed: false };
+  return promoteAt({ ...copy, environment }, settings, async (query) => {
+    state.isReplayed = true;
+    await report("Checking the pages.");
+    return checkDatabases(query, copy.major);
+  }).catch((error: unknown) => {
+    if (state.isReplayed) throw error;
+    const cause = mark.isArchived
+      ? "A WAL segment may be missing or damaged. Take a new backup."
+      : "The primary has not archived its latest WAL. Check the server's log.";
+    throw new Error(
+      `The WAL doesn't lead from the backup ${backup.label} to the primary's position. ${cause} ${errorText(error)}`,
+    );
+  });
 }
 
 /** A database refuses connections without its locale. Resolves with the environment in which the server finds all of them. */

@@ -1,188 +1,269 @@
-/** The steps of a restore on a node. Each can begin again after an interruption, and none deletes the node's data. */
-import { lchown, mkdir, rename, rmdir, stat } from "node:fs/promises";
+/** Stages a restore beside a node's data, and ends its recovery. Both steps can begin again after an interruption. */
 import { dirname, join } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
-import { type StoredBackup, timelineOf } from "@bulkhead/core/mscs";
-import { type Execute, executeOk } from "@bulkhead/pacemaker";
-import { asPostgres } from "../inspector/postgres/access.ts";
+import {
+  findEnd,
+  historyName,
+  historyWithin,
+  lsnOf,
+  positionOf,
+  type RecoveryTarget,
+  type RestoreChoice,
+  type RestoreEnd,
+  type RestoreRequest,
+  type StoredBackup,
+  shutdownNote,
+  targetOf,
+  timelineOf,
+} from "@bulkhead/core/mscs";
 import type { Installation } from "./context.ts";
-import { asOwner, emptyDirectory, exists, type Stanza, untimed, writeAsOwner } from "./programs.ts";
+import { asOwner, exists, readControl, type Stanza, writeAsOwner } from "./programs.ts";
+import { requireStopped } from "./replace-data.ts";
 import {
   type Copy,
+  controlOf,
   dataOf,
+  fetchCommand,
   promoteAt,
-  readControl,
+  provideHistory,
   replayTo,
   restoreFiles,
   type Settings,
   savedOverridesOf,
-  timelineName,
+  walOf,
 } from "./replay.ts";
-import { planRestore, readStanza, readTimelines, stagingOf } from "./restore-plan.ts";
-import type { Progress } from "./task-records.ts";
+import { Repository } from "./repository.ts";
+import { choose, hasTablespaces, tablespacesError } from "./restore-plan.ts";
+import { checkRoom, sizeOfData, whileRoom } from "./room.ts";
+import { checkStagedCopy } from "./staged-check.ts";
+import { clearStaging, finishedFile, preparedFile, stagingOf } from "./staging.ts";
+import type { Progress, TaskResult } from "./task-records.ts";
 
 /** Written once the staged copy has reached its target. */
 interface Prepared {
-  at: number | null;
+  request: RestoreRequest;
   backup: StoredBackup;
-  timeline: number;
+  /** The first transaction that began after the backup. */
+  backupXid: string;
+  end: RestoreEnd;
+  target: RecoveryTarget;
+  lastTimeline: number;
+  bytes: number;
 }
 
-const preparedFile = (data: string): string => join(stagingOf(data), "prepared");
-const finishedFile = (data: string): string => join(stagingOf(data), "finished");
-
-const copyOf = (stanza: Stanza, { data, programs }: Installation): Copy => ({
+const copyOf = (stanza: Stanza, { data, programs, major }: Installation): Copy => ({
   ...stanza,
   directory: stagingOf(data),
   programs,
+  major: Number(major),
 });
 
-function timeTarget(at: number, { backup, timeline }: Prepared): Settings {
+function settingsOf({ timeline, position }: RecoveryTarget): Settings {
+  const stop =
+    position === null ? { recovery_target: "immediate" } : { recovery_target_lsn: lsnOf(position) };
+  return { ...stop, recovery_target_timeline: `${timeline}` };
+}
+
+function resultOf({ end: { lastCommitAt }, bytes }: Prepared, message: string): TaskResult {
+  return { message, restored: { lastCommitAt: lastCommitAt && Math.floor(lastCommitAt), bytes } };
+}
+
+/** The status file keeps the restored database from archiving the borrowed segment. */
+const borrowScript = `size=$(stat -c %s "$1") && truncate -s "$2" "$1" && truncate -s "$size" "$1" && touch "\${1%/*}/archive_status/\${1##*/}.done"`;
+
+async function replay(
+  copy: Copy,
+  choice: RestoreChoice,
+  from: Pick<Prepared, "end" | "backup">,
+): Promise<Pick<Prepared, "target" | "lastTimeline">> {
+  const { archive, timeline } = choice.era;
+  const target = targetOf(choice, from.end, from.backup);
+  await provideHistory(copy, {
+    id: target.timeline,
+    history: historyWithin(timeline.history, target.timeline) ?? timeline.history,
+  });
+  if (target.borrowed) {
+    const { source, name, bytes } = target.borrowed;
+    await asOwner(copy.run, ["rm", "-f", walOf(copy, name)]);
+    await asOwner(copy.run, [...fetchCommand(copy), source, walOf(copy, name)]);
+    await asOwner(copy.run, ["sh", "-c", borrowScript, "sh", walOf(copy, name), `${bytes}`]);
+  }
+  await replayTo(copy, settingsOf(target)).catch((error: unknown) => {
+    throw new Error(
+      `The WAL doesn't lead from the backup ${from.backup.label} to the target. A WAL segment may be damaged, so choose an earlier time. ${errorText(error)}`,
+    );
+  });
   return {
-    recovery_target_time: new Date(at).toISOString().replace("T", " ").replace("Z", "+00"),
-    recovery_target_timeline: timelineName(timeline, backup),
+    target,
+    lastTimeline: Math.max(
+      ...archive.histories.map(({ id }) => id),
+      ...archive.runs.map(([first]) => timelineOf(first)),
+    ),
   };
 }
 
-/** Without a target, PostgreSQL would take a gap in the archive for its end. So this aims at the archive's last segment. */
-async function endTarget(copy: Copy, backup: StoredBackup): Promise<Settings> {
-  const content = await readStanza(copy);
-  const last = content.lastSegment ?? backup.lastSegment;
-  const timeline = Math.max(timelineOf(last), ...(await readTimelines(copy, content)).map(({ id }) => id));
-  const recovery_target_timeline = timelineName(timeline, backup);
-  // A timeline without a segment can branch off before the last segment of its parent.
-  if (timelineOf(last) !== timeline || last.slice(8) <= backup.lastSegment.slice(8))
-    return { recovery_target: "immediate", recovery_target_timeline };
-  const offset =
-    Number.parseInt(last.slice(16), 16) * Number((await readControl(copy))("Bytes per WAL segment"));
-  return { recovery_target_lsn: `${last.slice(8, 16)}/${offset.toString(16)}`, recovery_target_timeline };
+/** An older backup and more WAL give the same data. */
+async function restoreAnyBackup(
+  copy: Copy,
+  data: string,
+  { backups }: RestoreChoice,
+  report: Progress,
+): Promise<StoredBackup> {
+  const failures: string[] = [];
+  for (const backup of backups) {
+    if (await hasTablespaces(copy, data, backup)) throw tablespacesError();
+    await clearStaging(copy.run, data);
+    await checkRoom(dirname(data), backup.bytes);
+    await report(`Restoring the backup ${backup.label}.`);
+    const failure = await restoreFiles(copy, backup).then(() => null, errorText);
+    if (failure === null) return backup;
+    failures.push(failure);
+  }
+  throw new Error(failures[0]);
+}
+
+async function stage(
+  copy: Copy,
+  { data, major }: Installation,
+  request: RestoreRequest,
+  report: Progress,
+): Promise<Prepared> {
+  const repository = new Repository(copy);
+  const choice = await choose(repository, { ...request, major });
+  const end = await repository.read(findEnd(choice));
+  const backup = await restoreAnyBackup(copy, data, choice, report);
+  const backupXid = (await controlOf(copy))("Latest checkpoint's NextXID").split(":").at(-1) ?? "";
+  await report("Replaying the WAL.");
+  const replayed = await replay(copy, choice, { end, backup });
+  return { request, backup, backupXid, end, ...replayed, bytes: await sizeOfData(copy.run, dataOf(copy)) };
 }
 
 export async function prepareRestore(
   stanza: Stanza,
-  { at, ...installation }: Installation & { at: number | null },
+  { at, backup, ...installation }: Installation & RestoreRequest,
   report: Progress,
-): Promise<string> {
-  const copy = copyOf(stanza, installation);
-  await clearStaging(copy.run, installation.data);
-  const { backup, timelines } = await planRestore(stanza, installation, at);
-  const failures: string[] = [];
-  for (const timeline of timelines) {
-    await report(`Restoring the backup ${backup.label}.`);
-    await restoreFiles(copy, backup, timeline);
-    await report("Replaying the WAL.");
-    const prepared = { at, backup, timeline };
-    const target = at === null ? await endTarget(copy, backup) : timeTarget(at, prepared);
-    const failure = await replayTo(copy, target).then(() => null, errorText);
-    if (failure === null) {
-      await writeAsOwner(copy.run, preparedFile(installation.data), JSON.stringify(prepared));
-      return `Restored the backup ${backup.label} beside the data, and replayed its WAL.`;
-    }
-    failures.push(failure);
-  }
-  await clearStaging(copy.run, installation.data);
-  const cause =
-    at === null
-      ? "A WAL segment is missing or damaged"
-      : "A WAL segment is missing, or the archive has no commit after that time";
-  throw new Error(
-    `The WAL doesn't lead from the backup ${backup.label} to the target. ${cause}. Check that archiving works, or choose an earlier time. ${failures[0]}`,
+): Promise<TaskResult> {
+  const { run } = stanza;
+  const { data } = installation;
+  await clearStaging(run, data);
+  const prepared = await whileRoom(run, dirname(data), (guarded) =>
+    stage(copyOf({ ...stanza, run: guarded }, installation), installation, { at, backup }, report),
+  ).catch(async (error: unknown) => {
+    await clearStaging(run, data);
+    throw error;
+  });
+  await writeAsOwner(run, preparedFile(data), JSON.stringify(prepared));
+  return resultOf(
+    prepared,
+    `Restored the backup ${prepared.backup.label} beside the data, and replayed its WAL.`,
   );
+}
+
+/** The service has run while the restore was prepared. */
+async function catchUp(copy: Copy, prepared: Prepared): Promise<Prepared> {
+  const { backup } = prepared;
+  const repository = new Repository(copy);
+  const choice = await choose(repository, { at: null, backup: backup.label, major: `${copy.major}` });
+  const end = await repository.read(findEnd(choice));
+  if (end.last?.position === prepared.end.last?.position) return prepared;
+  return { ...prepared, end, ...(await replay(copy, choice, { end, backup })) };
+}
+
+/** The timeline of the node's own data, and where it was shut down as the primary. Null if that is another database, or none. */
+async function previousEnd(
+  copy: Copy,
+  data: string,
+): Promise<{ timeline: number; shutdown: number | null } | null> {
+  const [own, staged] = [
+    await readControl(copy.run, copy.programs, data).catch(() => null),
+    await controlOf(copy),
+  ];
+  if (own?.("Database system identifier") !== staged("Database system identifier")) return null;
+  return {
+    timeline: Math.max(
+      ...["Latest checkpoint's TimeLineID", "Min recovery ending loc's timeline"].map((label) =>
+        Number(own(label)),
+      ),
+    ),
+    shutdown:
+      own("Database cluster state") === "shut down" ? positionOf(own("Latest checkpoint location")) : null,
+  };
+}
+
+/** Resolves with what the admin must know about the copy. */
+async function promote(copy: Copy, data: string, prepared: Prepared): Promise<string> {
+  const { run } = copy;
+  const { target, lastTimeline } = prepared;
+  const previous = await previousEnd(copy, data);
+  // PostgreSQL takes the first number that has no history file, even if the archive has segments of that timeline.
+  const last = Math.max(lastTimeline, previous?.timeline ?? 0);
+  const taken = Array.from({ length: last - target.timeline }, (_, index) =>
+    walOf(copy, historyName(last - index)),
+  );
+  if (taken.length > 0) await asOwner(run, ["touch", ...taken]);
+  // The new timeline's history is marked for the archiver, but only the pair's own server archives it.
+  const notes = await promoteAt(
+    copy,
+    { ...settingsOf(target), archive_mode: "on", archive_command: "" },
+    async (query) => {
+      const found = await checkStagedCopy(query, { ...prepared, at: prepared.request.at });
+      // The restore point records when the new timeline began.
+      await query("postgres", "SELECT pg_create_restore_point('bulkhead-restored'); CHECKPOINT;");
+      return found;
+    },
+  );
+  const control = await controlOf(copy);
+  if (control("Database cluster state") !== "shut down")
+    throw new Error(
+      "The restored database did not shut down cleanly. Check the disk, and start the restore again.",
+    );
+  await asOwner(run, ["find", walOf(copy, ""), "-maxdepth", "1", "-name", "*.history", "-empty", "-delete"]);
+  if (previous?.shutdown) {
+    const history = walOf(copy, historyName(Number(control("Latest checkpoint's TimeLineID"))));
+    await writeAsOwner(
+      run,
+      history,
+      shutdownNote(previous.timeline, previous.shutdown) + (await asOwner(run, ["cat", history])),
+    );
+  }
+  return notes;
 }
 
 export async function finishRestore(
   stanza: Stanza,
   installation: Installation,
   report: Progress,
-): Promise<string> {
+): Promise<TaskResult> {
   const { run } = stanza;
   const { data } = installation;
   const copy = copyOf(stanza, installation);
-  const done = "The restored database is ready to replace the data.";
-  if (await exists(run, finishedFile(data))) return done;
+  const read = async <Content>(file: string): Promise<Content> =>
+    JSON.parse(await asOwner(run, ["cat", file])) as Content;
+  if (await exists(run, finishedFile(data))) return read<TaskResult>(finishedFile(data));
   if (!(await exists(run, preparedFile(data))))
     throw new Error("No restore is prepared on this node. Start the restore again.");
-  const read = async (): Promise<Prepared> =>
-    JSON.parse(await asOwner(run, ["cat", preparedFile(data)])) as Prepared;
   await requireStopped(run, installation);
   // After an interruption at the very end of recovery, a start could replay past the target.
   if (!(await exists(run, join(dataOf(copy), "recovery.signal"))))
-    await prepareRestore(stanza, { ...installation, at: (await read()).at }, report);
-  const prepared = await read();
-  await report("Ending the recovery.");
-  const target =
-    prepared.at === null ? await endTarget(copy, prepared.backup) : timeTarget(prepared.at, prepared);
-  if (prepared.at === null) await replayTo(copy, target);
-  const ending =
-    prepared.at === null
-      ? { recovery_target_timeline: target["recovery_target_timeline"] ?? "latest" }
-      : target;
-  // The new timeline's history is marked for the archiver, but only the pair's own server archives it.
-  await promoteAt(copy, { ...ending, archive_mode: "on", archive_command: "" }, (query) =>
-    query("postgres", "CHECKPOINT;"),
-  );
-  if ((await readControl(copy))("Database cluster state") !== "shut down")
-    throw new Error(
-      "The restored database did not shut down cleanly. Check the disk, and start the restore again.",
+    await prepareRestore(
+      stanza,
+      { ...installation, ...(await read<Prepared>(preparedFile(data))).request },
+      report,
     );
+  await report("Ending the recovery.");
+  let prepared = await read<Prepared>(preparedFile(data));
+  if (prepared.request.at === null) {
+    prepared = await catchUp(copy, prepared);
+    await writeAsOwner(run, preparedFile(data), JSON.stringify(prepared));
+  }
+  const notes = await promote(copy, data, prepared);
   await asOwner(run, ["cp", savedOverridesOf(copy), dataOf(copy)]);
   await asOwner(run, ["rm", "-f", join(dataOf(copy), "postmaster.opts")]);
   await asOwner(run, ["sync", "-f", dataOf(copy)]);
-  await writeAsOwner(run, finishedFile(data), "");
-  return done;
-}
-
-async function requireStopped(run: Execute, { data, programs }: Installation): Promise<void> {
-  if (!(await exists(run, join(data, "postmaster.pid")))) return;
-  const notRunning = 3;
-  if ((await asPostgres(run)(`${programs}/pg_ctl`, ["-D", data, "status"])).code !== notRunning)
-    throw new Error(`PostgreSQL is still running in ${data}. Take the service offline first.`);
-}
-
-export async function replaceData(
-  run: Execute,
-  installation: Installation,
-  { suffix, hasRestore }: { suffix: string; hasRestore: boolean },
-): Promise<string> {
-  const { data } = installation;
-  const [kept, staged] = [`${data}.old-${suffix}`, dataOf({ directory: stagingOf(data) })];
-  const isStaged = hasRestore && (await exists(run, finishedFile(data))) && (await exists(run, staged));
-  // Once the previous data has its new name, whatever is in the data directory is newer, and stays.
-  if (!(await exists(run, kept))) {
-    if (hasRestore && !isStaged)
-      throw new Error("No finished restore is staged on this node. Start the restore again.");
-    await requireStopped(run, installation);
-    if (await exists(run, `${data}.rewinding`)) await rmdir(`${data}.rewinding`);
-    // The resource agent would keep trying to archive this WAL, which may be of another database.
-    if (await exists(run, `${data}.unarchived`)) await rename(`${data}.unarchived`, `${kept}.unarchived`);
-    await ((await exists(run, data)) ? rename(data, kept) : mkdir(kept, { mode: 0o700 }));
-  }
-  // This fails instead of replacing a directory that has files.
-  if (isStaged) await rename(staged, data);
-  else if (!hasRestore && !(await exists(run, join(data, "PG_VERSION")))) await createLike(run, data, kept);
-  await stat(hasRestore ? join(data, "PG_VERSION") : data);
-  await executeOk(run, ["sync", dirname(data)], untimed);
-  if (hasRestore) await discardRestore(run, data);
-  return `The previous data is in ${kept}.`;
-}
-
-/** Under SELinux, files inherit the label of their directory, and PostgreSQL can read only its own. */
-async function createLike(run: Execute, directory: string, model: string): Promise<void> {
-  await mkdir(directory, { mode: 0o700, recursive: true });
-  const id = async (option: string): Promise<number> =>
-    Number(await executeOk(run, ["id", option, "postgres"]));
-  await lchown(directory, await id("-u"), await id("-g"));
-  await run("chcon", ["-h", `--reference=${model}`, directory]);
-}
-
-/** The markers go first, so that a partly removed copy never counts as staged. */
-async function clearStaging(run: Execute, data: string): Promise<void> {
-  await asOwner(run, ["rm", "-f", finishedFile(data), preparedFile(data)]);
-  await emptyDirectory(run, stagingOf(data));
-}
-
-export async function discardRestore(run: Execute, data: string): Promise<string> {
-  await clearStaging(run, data);
-  if (await exists(run, stagingOf(data))) await rmdir(stagingOf(data));
-  return "Removed the staged restore.";
+  const result = resultOf(
+    prepared,
+    `The restored database is checked, and ready to replace the data.${notes}`,
+  );
+  await writeAsOwner(run, finishedFile(data), JSON.stringify(result));
+  return result;
 }

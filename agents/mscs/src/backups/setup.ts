@@ -1,21 +1,20 @@
 /** Brings pgBackRest's files and units in line with the repositories in the machine's policy. */
-import type { StatsFs } from "node:fs";
-import { chown, readFile, rename, rm, statfs } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { chown, mkdir, readFile, rename, rm } from "node:fs/promises";
+import { join } from "node:path";
 import type { Repository } from "@bulkhead/core/fleet";
-import { declaredDatabases } from "@bulkhead/core/mscs";
+import { archiveScript, declaredDatabases } from "@bulkhead/core/mscs";
 import { resolveSecrets, secretsUsedBy } from "@bulkhead/core/secrets";
 import { executeOk } from "@bulkhead/pacemaker";
 import type { BundleSecrets } from "@bulkhead/protocol";
 import { readOrNull, replaceFile, writeIfChanged } from "../files.ts";
 import { unsandboxed } from "../outside-sandbox.ts";
+import { archiveScriptText } from "./archive-script.ts";
+import { failuresDirectory } from "./back-up.ts";
 import { clientsOf, configText, type Member, nodesText, tlsFiles } from "./config-text.ts";
 import { type Host, installationOf, repositoryOfStanza } from "./context.ts";
 import { backupConfigFile, configFile, outputOf } from "./programs.ts";
 import { ensurePgBackRest } from "./software.ts";
-import { installUnits, serverFiles, timerFiles } from "./units.ts";
-
-const firstVersionWithBundles = 39;
+import { installUnits, type ServerNeeds, serverFiles, timerFiles } from "./units.ts";
 
 /** Only an empty directory changes its owner, so a mistyped path cannot hand other files to postgres. */
 const claimScript = `umask 022
@@ -29,11 +28,16 @@ chown postgres: -- "$1" && chmod 750 -- "$1"`;
 
 const scheduleFile = ({ stateDir }: Host): string => join(stateDir, "backup-schedules.json");
 
-export async function setUp(host: Host, secrets: BundleSecrets): Promise<void> {
+/** `full` are the directories of the repositories without room. Resolves with null if the machine has no part in any backups. */
+export async function setUp(
+  host: Host,
+  secrets: BundleSecrets,
+  full: readonly string[],
+): Promise<ServerNeeds | null> {
   const { run, paths, node, policy } = host;
   const named = secrets.named ?? {};
   const listed = policy?.repositories ?? [];
-  if (listed.length === 0) return remove(host);
+  if (listed.length === 0) return remove(host).then(() => null);
   const tls = secrets.backupTls;
   if (tls === undefined) throw new Error("The policy has backups, but no certificate for pgBackRest.");
   const missing = secretsUsedBy(listed).find((id) => !Object.hasOwn(named, id));
@@ -45,28 +49,30 @@ export async function setUp(host: Host, secrets: BundleSecrets): Promise<void> {
       repository,
       database: repository.machine.node === node ? null : await databaseOf(host, repository),
     });
-  const text = configText(host, members, version >= firstVersionWithBundles);
+  const text = configText(host, members, version);
   const stored = listed.filter(({ machine, s3 }) => machine.node === node && s3 === null);
   for (const directory of new Set([paths.work, ...stored.map((one) => one.directory)]))
     outputOf("Creating a directory", await unsandboxed(run)("sh", ["-c", claimScript, "sh", directory]));
   const files = tlsFiles(paths);
   for (const part of ["caCert", "cert", "key"] as const) await writePrivate(host, files[part], tls[part]);
   await writePrivate(host, configFile(paths), text);
-  await applySchedules(host, await readSchedules(host));
+  await writeIfChanged(join(paths.config, archiveScript), archiveScriptText, 0o644);
+  await mkdir(failuresDirectory(host), { recursive: true });
+  const majors = members.flatMap(({ database }) => database?.major ?? []);
+  const server = { version, major: majors.length > 0 ? Math.min(...majors) : 0, full };
+  await applySchedules(host, server, await readSchedules(host));
+  return server;
 }
 
 async function databaseOf(host: Host, { group }: Repository): Promise<Member["database"]> {
   const databases = host.policy?.service === "mscs" ? declaredDatabases(host.policy.mscs) : [];
   const resource = databases.find((one) => one.group.name === group)?.resource.name ?? "";
   // The resource agent reports an unusable installation. Once that is fixed, the archiver runs in the data directory.
-  const { data } = await installationOf(host, { group, resource }).catch(() => ({ data: null }));
-  const { blocks, bsize } = await diskOf(join(data ?? "/var/lib", "pg_wal"));
-  return { data: data ?? "/proc/self/cwd", queueBytes: Math.floor((blocks * bsize) / 4) };
-}
-
-/** A node that has not copied the database yet may have no data directory. */
-function diskOf(path: string): Promise<StatsFs> {
-  return path === dirname(path) ? statfs(path) : statfs(path).catch(() => diskOf(dirname(path)));
+  const { data, major } = await installationOf(host, { group, resource }).catch(() => ({
+    data: "/proc/self/cwd",
+    major: 0,
+  }));
+  return { data, major: Number(major) };
 }
 
 /** The file has its owner before it has its name, because the archiver can read it at any time. */
@@ -86,14 +92,19 @@ export async function readSchedules(host: Host): Promise<Map<string, string>> {
 
 export async function schedule(
   host: Host,
+  server: ServerNeeds,
   { stanza, dataDir }: Record<"stanza" | "dataDir", string>,
 ): Promise<void> {
   repositoryOfStanza(host, stanza);
   if (!dataDir.startsWith("/")) throw new Error("The data directory must be an absolute path.");
-  await applySchedules(host, (await readSchedules(host)).set(stanza, dataDir));
+  await applySchedules(host, server, (await readSchedules(host)).set(stanza, dataDir));
 }
 
-async function applySchedules(host: Host, directories: ReadonlyMap<string, string>): Promise<void> {
+async function applySchedules(
+  host: Host,
+  needs: ServerNeeds,
+  directories: ReadonlyMap<string, string>,
+): Promise<void> {
   const { paths, node, policy } = host;
   const repositories = policy?.repositories ?? [];
   const scheduled = repositories.flatMap((repository) => {
@@ -105,8 +116,8 @@ async function applySchedules(host: Host, directories: ReadonlyMap<string, strin
   else await writePrivate(host, backupConfigFile(paths), (await readFile(configFile(paths), "utf8")) + nodes);
   // Those of removed stanzas stay, so that the timers return if that deployment is rolled back.
   await writeIfChanged(scheduleFile(host), JSON.stringify([...directories]), 0o600);
-  const units = scheduled.flatMap(({ repository }) => Object.entries(timerFiles(repository, paths)));
-  const server = clientsOf(repositories, node).size > 0 ? serverFiles(paths) : {};
+  const units = scheduled.flatMap(({ repository }) => Object.entries(timerFiles(host, repository)));
+  const server = clientsOf(repositories, node).size > 0 ? serverFiles(paths, needs) : {};
   await installUnits(host, { ...server, ...Object.fromEntries(units) });
 }
 
@@ -116,6 +127,14 @@ async function remove(host: Host): Promise<void> {
   await installUnits(host, {});
   const { caCert, cert, key } = tlsFiles(paths);
   // The CA's certificate is written first and removed last, so it shows that something is left.
-  for (const path of [backupConfigFile(paths), configFile(paths), key, cert, caCert])
-    await rm(path, { force: true });
+  for (const path of [
+    failuresDirectory(host),
+    join(paths.config, archiveScript),
+    backupConfigFile(paths),
+    configFile(paths),
+    key,
+    cert,
+    caCert,
+  ])
+    await rm(path, { force: true, recursive: true });
 }

@@ -1,8 +1,9 @@
 /** Installs pgBackRest, and the PostgreSQL server that a backup machine needs for its restore tests. */
-import { mkdir, rm, writeFile } from "node:fs/promises";
-import { dirname } from "node:path";
+import { mkdir, rm, stat, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
-import { type Execute, executeOk, missingPrograms, thisDistribution } from "@bulkhead/pacemaker";
+import { firstVersionWith, hasFeature } from "@bulkhead/core/mscs";
+import { type Execute, executeOk, missingPrograms, searchPath, thisDistribution } from "@bulkhead/pacemaker";
 import { unsandboxed } from "../outside-sandbox.ts";
 
 const noClusterFile = "/etc/postgresql-common/createcluster.d/bulkhead.conf";
@@ -12,8 +13,34 @@ async function install(run: Execute, packages: string): Promise<void> {
   await executeOk(unsandboxed(run), ["sh", "-c", script], { timeoutMs: 900_000 });
 }
 
-/** Resolves with its minor version, such as 45 for 2.45. */
-export async function ensurePgBackRest(run: Execute): Promise<number> {
+/** Changes when the program is replaced. Null if it is not installed. */
+export async function programStamp(): Promise<string | null> {
+  for (const directory of searchPath) {
+    const found = await stat(join(directory, "pgbackrest")).catch(() => null);
+    if (found) return `${directory} ${found.ino} ${found.ctimeMs}`;
+  }
+  return null;
+}
+
+const versionIn = (text: string): string | null => /\d+\.\d+(\.\d+)?/.exec(text)?.[0] ?? null;
+
+async function installedVersion(run: Execute): Promise<string> {
+  return versionIn(await executeOk(run, ["pgbackrest", "version"])) ?? "0.0";
+}
+
+/** The installed version, or else the one in the package lists. Null if they don't say. */
+export async function expectedVersion(run: Execute): Promise<string | null> {
+  if ((await programStamp()) !== null) return installedVersion(run);
+  const script = {
+    debian: "apt-cache policy pgbackrest | grep Candidate:",
+    redhat: "dnf -qC repoquery --latest-limit=1 --queryformat '%{version}' pgbackrest",
+    suse: "zypper -q --no-refresh info pgbackrest | grep ^Version",
+  }[thisDistribution().family];
+  return versionIn((await unsandboxed(run)("sh", ["-c", script])).stdout);
+}
+
+/** Resolves with its version. */
+export async function ensurePgBackRest(run: Execute): Promise<string> {
   if ((await missingPrograms(["pgbackrest"])).length > 0) {
     const hint = thisDistribution().family === "redhat" ? " It is in the EPEL and PGDG repositories." : "";
     await install(run, "pgbackrest").catch((error: unknown) => {
@@ -22,11 +49,11 @@ export async function ensurePgBackRest(run: Execute): Promise<number> {
     // Debian enables the package's own server, which would fail at every boot because it has no certificate.
     await run("systemctl", ["disable", "pgbackrest.service"], { timeoutMs: 90_000 });
   }
-  const output = await executeOk(run, ["pgbackrest", "version"]);
-  const [, major = "0", minor = "0"] = /(\d+)\.(\d+)/.exec(output) ?? [];
-  const version = (Number(major) - 2) * 1_000 + Number(minor);
-  if (version < 37)
-    throw new Error(`pgBackRest ${major}.${minor} has no TLS server. Install version 2.37 or newer.`);
+  const version = await installedVersion(run);
+  if (!hasFeature(version, "tlsServer"))
+    throw new Error(
+      `pgBackRest ${version} has no TLS server. Install version ${firstVersionWith("restores")} or newer.`,
+    );
   return version;
 }
 

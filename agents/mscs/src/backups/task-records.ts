@@ -7,6 +7,13 @@ import type { BackupPaths, Installation } from "./context.ts";
 
 const keptMs = 30 * 86_400_000;
 
+export interface BackupPlace {
+  /** The repository's directory. Null for S3. */
+  repository: string | null;
+  /** It has the error of the last backup, until one succeeds. */
+  failureFile: string;
+}
+
 /** A task's parameters from the policy. They are recorded once, because a data directory cannot be located while it is replaced. */
 export interface TaskPlace {
   /** Tasks with the same unit run one after the other. */
@@ -16,13 +23,19 @@ export interface TaskPlace {
   /** The only directory that the task can write to. Null if it has no sandbox. */
   directory: string | null;
   needsNetwork: boolean;
+  /** Only for a backup. */
+  backup?: BackupPlace;
 }
 
 export interface TaskRecord extends TaskPlace, TaskState {
   task: DatabaseTask;
   paths: BackupPaths;
   attempts: number;
+  /** Why the last attempt could not be started. */
+  startError?: string | null;
 }
+
+export type TaskResult = Omit<TaskState, "state">;
 
 /** Records what a task is doing. */
 export type Progress = (message: string) => Promise<void>;

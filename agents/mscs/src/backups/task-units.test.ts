@@ -4,7 +4,7 @@ import { join } from "node:path";
 import type { DatabaseTask } from "@bulkhead/core/mscs";
 import { expect, it, onTestFinished } from "vitest";
 import { answerBackupRequest, type BackupContext } from "./index.ts";
-import { checkRoom } from "./restore-plan.ts";
+import { checkRoom } from "./room.ts";
 
 const task: DatabaseTask = { kind: "discard-restore", group: "sql", resource: "db" };
 
@@ -49,6 +49,20 @@ it("gives an interrupted task three attempts", async () => {
     ["running", "running", "running", "failed", "failed"].map((state) => ({ state })),
   );
   expect(unit.starts).toBe(3);
+});
+
+it("reports why a task cannot be started", async () => {
+  const { context } = createNode();
+  const run: typeof context.run = (program, args) =>
+    program === "systemd-run"
+      ? Promise.resolve({ code: 1, stdout: "", stderr: "Too many units" })
+      : context.run!(program, args);
+  const ask = () => answerBackupRequest({ ...context, run }, { ask: "task", id: "a", task });
+  for (let asked = 0; asked < 3; asked += 1) await expect(ask()).rejects.toThrow("Too many units");
+  expect(await ask()).toEqual({
+    state: "failed",
+    message: expect.stringMatching(/cannot be started.*Too many units/) as string,
+  });
 });
 
 it("runs the tasks of one database in turn, and stops only the one that is named", async () => {

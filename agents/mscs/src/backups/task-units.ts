@@ -1,13 +1,14 @@
 /** Starts, watches and stops tasks. Each runs in a transient unit, which outlives the agent and is outside its sandbox. */
 import { join } from "node:path";
-import { fixedLanguage } from "@bulkhead/core/fleet";
+import { errorText, fixedLanguage } from "@bulkhead/core/fleet";
 import type { DatabaseTask, TaskState } from "@bulkhead/core/mscs";
 import { executeOk } from "@bulkhead/pacemaker";
 import { unsandboxed } from "../outside-sandbox.ts";
+import { backupPlaceOf } from "./back-up.ts";
 import { type Host, installationOf, repositoryOfGroup, repositoryOfStanza } from "./context.ts";
 import { emptyDirectory, outputOf } from "./programs.ts";
-import { stagingOf } from "./restore-plan.ts";
 import { readSchedules } from "./setup.ts";
+import { stagingOf } from "./staging.ts";
 import {
   readRecord,
   removeOldRecords,
@@ -25,7 +26,8 @@ async function placeOf(host: Host, task: DatabaseTask): Promise<TaskPlace> {
   const plain = { stanza: "", installation: null, directory: null, needsNetwork: true };
   if (task.kind === "install-server") return { ...plain, unit: "bulkhead-task-install.service" };
   if (task.kind === "back-up" || task.kind === "test-restore") {
-    const { stanza, s3, directory } = repositoryOfStanza(host, task.stanza);
+    const repository = repositoryOfStanza(host, task.stanza);
+    const { stanza, s3, directory } = repository;
     const place = { ...plain, stanza, unit: `bulkhead-task-stanza-${stanza}.service` };
     if (task.kind === "test-restore") {
       const scratch = join(s3 ? host.paths.work : directory, `restore-test-${stanza}`);
@@ -33,7 +35,7 @@ async function placeOf(host: Host, task: DatabaseTask): Promise<TaskPlace> {
     }
     if (!(await readSchedules(host)).has(stanza))
       throw new Error(`${host.node} doesn't know the data directory of ${stanza} yet.`);
-    return place;
+    return { ...place, backup: backupPlaceOf(host, repository) };
   }
   const { data, programs, major } = await installationOf(host, task);
   const unit = `bulkhead-task-data-${`${task.group}.${task.resource}`.replaceAll(/[^\w.-]/g, "_")}.service`;
@@ -62,16 +64,24 @@ export async function superviseTask(
   // In this order, because a task records its result before it exits.
   const occupant = await occupantOf(host, known.unit);
   const record = (await readRecord(files)) ?? known;
-  const { state, message, attempts } = record;
-  if (state !== "running" || occupant === descriptionOf(id)) return { state, message };
+  const { state, message, restored, attempts, startError } = record;
+  if (state !== "running" || occupant === descriptionOf(id))
+    return { state, message, ...(restored && { restored }) };
   if (occupant !== null) return { state, message: "Waiting for another task of this database." };
   if (attempts >= maxAttempts)
     return abandon(host, files, {
       ...record,
-      message: `The task was interrupted ${maxAttempts} times on ${host.node}. See the journal of ${record.unit} there.`,
+      message: startError
+        ? `The task cannot be started on ${host.node}. ${startError}`
+        : `The task was interrupted ${maxAttempts} times on ${host.node}. See the journal of ${record.unit} there.`,
     });
-  await writeRecord(files, { ...record, attempts: attempts + 1 });
-  await start(host, id, record);
+  const attempt = { ...record, attempts: attempts + 1, startError: null };
+  await writeRecord(files, attempt);
+  await start(host, id, record).catch(async (error: unknown) => {
+    // After a timeout, the unit may have started all the same.
+    await writeRecord(files, { ...((await readRecord(files)) ?? attempt), startError: errorText(error) });
+    throw error;
+  });
   return { state, message };
 }
 

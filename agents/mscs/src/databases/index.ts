@@ -30,6 +30,7 @@ export const createDatabases: CreateDatabases = (context) => {
   };
   const backupsOf = ({ policy }: AppliedPolicy): BackupContext => ({
     node,
+    log,
     stateDir: context.stateDir,
     taskProgram: pathOf("../backups/task-program.ts", "./mscs-backup-task.mjs"),
     policy,

@@ -10,14 +10,24 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
+  renameSync,
   rmSync,
+  statfsSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import type { Repository } from "@bulkhead/core/fleet";
-import type { DatabaseTask, Mark, TaskState } from "@bulkhead/core/mscs";
+import type {
+  BackupReport,
+  BackupRequest,
+  DatabaseAnswer,
+  DatabaseTask,
+  Mark,
+  TaskState,
+  TimeRange,
+} from "@bulkhead/core/mscs";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import { secretReference } from "@bulkhead/core/secrets";
 import {
@@ -29,11 +39,13 @@ import {
   startDialog,
 } from "@bulkhead/pacemaker";
 import type { BundleSecrets } from "@bulkhead/protocol";
-import { shellWords } from "@bulkhead/runtime";
+import { shellWords, silentLogger } from "@bulkhead/runtime";
 import type { Host } from "../backups/context.ts";
 import { answerBackupRequest, applyRepositories } from "../backups/index.ts";
 import { asOwner, configFile } from "../backups/programs.ts";
-import { becomePostgres } from "../inspector/postgres/access.ts";
+import { readStanza } from "../backups/repository.ts";
+import { asPostgres, becomePostgres } from "../inspector/postgres/access.ts";
+import { fromPgBackRest, serverQuery } from "../inspector/postgres/backup.ts";
 
 const programs = dirname(globSync("/usr/lib/postgresql/*/bin/postgres").sort().at(-1) ?? "");
 const major = programs.split("/")[4] ?? "";
@@ -43,6 +55,7 @@ export const target = { group: "sql", resource: "db" };
 export const stanza = "data-sql";
 
 const port = 5432;
+const diskMb = 1_500;
 const answer = (stdout = ""): Execution => ({ code: 0, stdout, stderr: "" });
 
 export class Machine {
@@ -75,6 +88,7 @@ export class Machine {
       stateDir: join(own, "state"),
       taskProgram: fileURLToPath(new URL("../backups/task-program.ts", import.meta.url)),
       policy: null,
+      log: silentLogger,
       locate: () => Promise.resolve({ data: this.data, programs, major }),
       run: this.#run,
       paths,
@@ -100,7 +114,7 @@ export class Machine {
     const has = (property: string): boolean => args.includes(`--property=${property}`);
     const writable = args.flatMap((arg) => /^--property=ReadWritePaths="(.*)"/.exec(arg)?.[1] ?? []);
     const bind = (path: string, mode: string): string =>
-      `mount --bind ${shellWords([path, path])} && mount -o remount,bind,${mode} ${shellWords([path])} &&`;
+      `mount --rbind ${shellWords([path, path])} && mount -o remount,bind,${mode} ${shellWords([path])} &&`;
     const mounts = has("ProtectSystem=strict")
       ? [bind(this.#root, "ro"), ...writable.map((path) => bind(path, "rw"))]
       : [];
@@ -124,10 +138,13 @@ export class Machine {
   async startServer(): Promise<void> {
     const unit = readFileSync(join(this.context.paths.units, "bulkhead-pgbackrest.service"), "utf8");
     const words = [...unit.matchAll(/^(?:Environment|ExecStart)=(.*)/gm)].flatMap(([, line = ""]) =>
-      line.split(" "),
+      line.startsWith('"') ? line.slice(1, -1) : line.split(" "),
     );
     const server = ["setpriv", ...becomePostgres, `PGBACKREST_TLS_SERVER_ADDRESS=${this.address}`, ...words];
-    const hide = this.isPrimary ? "" : 'mount -t tmpfs hidden "$0" &&';
+    const readOnly = [...unit.matchAll(/^ReadOnlyPaths=(.*)/gm)].map(
+      ([, path]) => `mount --bind -o ro ${path} ${path} &&`,
+    );
+    const hide = this.isPrimary ? "" : `${readOnly.join(" ")} mount -t tmpfs hidden "$0" &&`;
     this.#server = startDialog("unshare", [
       "--mount",
       "sh",
@@ -146,11 +163,15 @@ export class Machine {
     if (server?.kill()) await once(server, "exit");
   }
 
+  ask<Request extends BackupRequest>(request: Request): Promise<DatabaseAnswer<Request["ask"]>> {
+    return answerBackupRequest(this.context, request) as never;
+  }
+
   async finish(task: DatabaseTask, id = `task-${randomInt(1e9)}`): Promise<TaskState> {
-    for (let polls = 0; polls < 1_500; polls += 1) {
+    for (let polls = 0; polls < 6_000; polls += 1) {
       const state = (await answerBackupRequest(this.context, { ask: "task", id, task })) as TaskState;
       if (state.state !== "running") return state;
-      await sleep(100);
+      await sleep(30);
     }
     throw new Error(`${task.kind} is still running.`);
   }
@@ -164,7 +185,21 @@ export class Site {
   readonly keeper = new Machine(this.root, "witness-1", `${this.#subnet}.3`);
   readonly directory = join(this.root, "repository");
   readonly #sockets = this.node.context.paths.sockets;
+  readonly psql: [string, ...string[]] = [
+    `${programs}/psql`,
+    "-XqAt",
+    "--set=ON_ERROR_STOP=1",
+    "-h",
+    this.#sockets,
+  ];
+  /** The mount points of the data and the repository, if they have file systems whose size can change. */
+  readonly #disks: string[];
   repository: Partial<Repository> = {};
+  initdbOptions: string[] = ["--wal-segsize=1"];
+
+  constructor({ hasOwnDisks = false } = {}) {
+    this.#disks = hasOwnDisks ? [this.#sockets, this.directory] : [];
+  }
 
   /** The controller's certificates have the address as a DNS name too, because pgBackRest before 2.53 reads no other. */
   async certify(name: string, address: string): Promise<NonNullable<BundleSecrets["backupTls"]>> {
@@ -223,7 +258,14 @@ export class Site {
 
   async createDatabase(): Promise<void> {
     const { data, context } = this.node;
-    await asOwner(execute, [`${programs}/initdb`, "-N", "-k", "--wal-segsize=1", "--locale=C.UTF-8", data]);
+    await asOwner(execute, [
+      `${programs}/initdb`,
+      "-N",
+      "-k",
+      ...this.initdbOptions,
+      "--locale=C.UTF-8",
+      data,
+    ]);
     appendFileSync(
       join(data, "postgresql.conf"),
       `listen_addresses = ''
@@ -232,13 +274,19 @@ fsync = off
 max_connections = 30
 max_prepared_transactions = 5
 archive_mode = on
-archive_command = 'pgbackrest --config=${configFile(context.paths)} --stanza=${stanza} archive-push %p'
+archive_timeout = ${this.#disks.length > 0 ? 10 : 0}
+shared_buffers = 8MB
+archive_command = 'sh ${context.paths.config}/archive-wal.sh pgbackrest --config=${configFile(context.paths)} --stanza=${stanza} archive-push %p'
 `,
     );
     await this.control("start");
   }
 
   async start(): Promise<void> {
+    for (const disk of this.#disks) {
+      mkdirSync(disk);
+      await executeOk(execute, ["mount", "-t", "tmpfs", "-o", `size=${diskMb}M`, "disk", disk]);
+    }
     await executeOk(execute, ["install", "-d", "-o", "postgres", this.#sockets]);
     this.node.isPrimary = true;
     for (const machine of [this.node, this.peer, this.keeper]) await this.apply(machine);
@@ -265,9 +313,97 @@ archive_command = 'pgbackrest --config=${configFile(context.paths)} --stanza=${s
     ]);
   }
 
+  /** Starts the data as a replica, and promotes it. A replica's own WAL never waits for the archiver. */
+  async promote(): Promise<void> {
+    await asOwner(execute, ["touch", join(this.node.data, "standby.signal")]);
+    await this.control("start");
+    await this.sql("SELECT pg_promote()");
+  }
+
+  /** A move or a failover to a replica that has all the WAL. A former primary that returns archives what it had kept. */
+  async takeOver(mode: "fast" | "immediate", { losesWal = false } = {}): Promise<void> {
+    await asOwner(execute, [`${programs}/pg_ctl`, "-D", this.node.data, "-m", mode, "stop"]);
+    const waiting = losesWal
+      ? globSync(join(this.node.data, "pg_wal/archive_status", `${"?".repeat(24)}.ready`))
+      : [];
+    for (const mark of waiting) renameSync(mark, mark.replace(/ready$/, "done"));
+    await this.promote();
+  }
+
+  /** Resolves once the archiver has tried again, as it would between two minutes' segments. */
+  async archiverAttempt(): Promise<void> {
+    const before = await this.sql("SELECT failed_count + archived_count FROM pg_stat_archiver");
+    const waiting = globSync(join(this.node.data, "pg_wal/archive_status/*.ready")).length;
+    // After a failure, the archiver pauses for a second. So it sees several segments at once.
+    if (waiting % 4 !== 0 || waiting === 0) return;
+    await this.#until(
+      "the archiver",
+      async () => (await this.sql("SELECT failed_count + archived_count FROM pg_stat_archiver")) !== before,
+    );
+  }
+
+  /** Shrinks the disk of a directory until that many MB are free. Null gives it its usual size. */
+  async leaveRoom(directory: string, freeMb: number | null): Promise<void> {
+    const disk = this.#disks.find((one) => directory.startsWith(one)) ?? "";
+    const { blocks, bfree, bsize } = statfsSync(disk);
+    const size = freeMb === null ? diskMb * 2 ** 20 : (blocks - bfree) * bsize + Math.floor(freeMb * 2 ** 20);
+    await executeOk(execute, ["mount", "-o", `remount,size=${size}`, disk]);
+  }
+
+  /** Resolves once the backup machine has reacted. */
+  async fillRepository(isFull: boolean): Promise<void> {
+    await this.leaveRoom(this.directory, isFull ? 0.25 : null);
+    await this.#until(
+      "the repository",
+      async () => ((await this.keeper.ask({ ask: "backupStatus", stanza })).fullAtBytes !== null) === isFull,
+    );
+  }
+
+  async #until(what: string, isReached: () => Promise<boolean>): Promise<void> {
+    for (const deadline = performance.now() + 90_000; !(await isReached()); await sleep(100))
+      if (performance.now() > deadline) throw new Error(`Nothing has changed in ${what}.`);
+  }
+
+  /** Runs the command of a timer's unit. */
+  runTimer(type: "full" | "diff"): Promise<Execution> {
+    const unit = readFileSync(
+      join(this.keeper.context.paths.units, `bulkhead-backup-${stanza}-${type}.service`),
+      "utf8",
+    );
+    return execute("sh", ["-c", /^ExecStart=(.*)/m.exec(unit)?.[1] ?? "false"], { timeoutMs: 200_000 });
+  }
+
+  /** The primary's check of the repository. */
+  async report(): Promise<BackupReport> {
+    const server = JSON.parse(await this.sql(serverQuery)) as Parameters<typeof fromPgBackRest>[1];
+    return fromPgBackRest(
+      ([program = "", ...args]) => asPostgres(execute)(program, args, { timeoutMs: 60_000 }),
+      server,
+      null,
+    );
+  }
+
+  async restorable(): Promise<TimeRange[]> {
+    const isCurrent = (await this.report()).result === "ok";
+    return (await this.node.ask({ ask: "restorable", ...target, isCurrent })).ranges;
+  }
+
+  planRestore(at: number | null, backup: string | null = null): Promise<DatabaseAnswer<"planRestore">> {
+    return this.node.ask({ ask: "planRestore", ...target, at, backup });
+  }
+
+  async ownsStanza(): Promise<boolean> {
+    const stored = await readStanza({ ...this.node.context, stanza });
+    return stored.at(-1)?.systemId === (await this.sql("SELECT system_identifier FROM pg_control_system()"));
+  }
+
+  serverLog(): string[] {
+    const file = join(this.#sockets, "log");
+    return existsSync(file) ? readFileSync(file, "utf8").trim().split("\n") : [];
+  }
+
   async sql(stdin: string): Promise<string> {
-    const psql = ["-XqAt", "--set=ON_ERROR_STOP=1", "-h", this.#sockets];
-    return (await asOwner(execute, [`${programs}/psql`, ...psql], { stdin, timeoutMs: 60_000 })).trim();
+    return (await asOwner(execute, this.psql, { stdin, timeoutMs: 60_000 })).trim();
   }
 
   async mark(): Promise<Mark> {
@@ -278,7 +414,11 @@ archive_command = 'pgbackrest --config=${configFile(context.paths)} --stanza=${s
     await asOwner(execute, [`${programs}/pg_ctl`, "-D", this.node.data, "-m", "immediate", "stop"]).catch(
       () => {},
     );
-    for (const machine of [this.node, this.peer, this.keeper]) await machine.stopServer();
+    for (const machine of [this.node, this.peer, this.keeper]) {
+      await applyRepositories(machine.context, { service: "none" } as NodePolicy, {});
+      await machine.stopServer();
+    }
+    for (const disk of this.#disks) await execute("umount", ["--lazy", disk]);
     rmSync(this.root, { recursive: true, force: true });
   }
 }

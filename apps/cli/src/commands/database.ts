@@ -39,6 +39,7 @@ function addBackups(verb: AddVerb, session: Session): void {
     .option("--machine <node>", "the machine that takes and tests the backups (default: the pair's witness)")
     .option("--directory <dir>", "the repository's directory on that machine, or in the bucket")
     .option("--key-secret <name>", "encrypt with this existing secret, instead of a new key")
+    .option("--stanza <name>", "the name of the backups in the repository (default: PAIR-GROUP)")
     .option("--s3-endpoint <host>", "store the backups in S3; the secret key is read from a prompt or stdin")
     .option("--s3-bucket <name>", "the bucket, which must exist")
     .option("--s3-region <name>", "the bucket's region (default: us-east-1)")
@@ -57,9 +58,21 @@ function addBackups(verb: AddVerb, session: Session): void {
   );
   verb("restore", "restore the database to a point in time, and keep its previous data")
     .requiredOption("--to <time>", `local time, such as ${pointExamples}`, parsePoint)
+    .option(
+      "--backup <label>",
+      "start from this backup (default: the newest undamaged one that leads to the time)",
+    )
     .option("--yes", skipQuestion, false)
-    .action(async (service: string, { to, yes }: { to: number | "latest"; yes: boolean }) =>
-      restore(session, await findDatabase(session, service), { at: to === "latest" ? null : to, yes }),
+    .action(
+      async (
+        service: string,
+        { to, backup, yes }: { to: number | "latest"; backup?: string; yes: boolean },
+      ) =>
+        restore(session, await findDatabase(session, service), {
+          at: to === "latest" ? null : to,
+          backup: backup ?? null,
+          yes,
+        }),
     );
 }
 

@@ -21,6 +21,7 @@ import { databaseFormPath, patchPath } from "../paths.ts";
 import { TextLink } from "../text-link.tsx";
 import { DatabaseDialog, type DatabaseVerb } from "./database-dialog.tsx";
 import { databaseFacts, databaseOf, followingLabels, followingLag, statusOf } from "./database-model.ts";
+import { RestorableTimes } from "./restorable-times.tsx";
 
 const refreshMs = 5_000;
 
@@ -175,7 +176,7 @@ function Backups({ target, onOpen, backup, isFollowing }: BackupsProps): ReactNo
         </p>
       </Section>
     );
-  const { machine, place, lastTest, lastFailure, runningJob } = backup;
+  const { machine, place, lastTest, lastFailure, restorable, runningJob } = backup;
   const following = isFollowing ? "Backups begin when you cut over." : null;
   const busy = following ?? (runningJob && "Wait for the running job.");
   const actions = (
@@ -208,6 +209,7 @@ function Backups({ target, onOpen, backup, isFollowing }: BackupsProps): ReactNo
             { term: "Backup machine", value: machine },
             { term: "Stored in", value: <CopyValue value={place} /> },
             { term: "Last restore test", value: test },
+            { term: "Restorable", value: <RestorableTimes ranges={restorable} /> },
             ...(running ? [{ term: "In progress", value: running }] : []),
           ]}
         />

@@ -5,7 +5,7 @@ import { bytes } from "@bulkhead/core/format";
 import { zonedTime } from "@bulkhead/core/patching/request";
 import { ChoiceField, TextField } from "@bulkhead/ui/field.tsx";
 import { SummaryList } from "@bulkhead/ui/page.tsx";
-import { useMutation } from "@tanstack/react-query";
+import { useMutation, useQuery } from "@tanstack/react-query";
 import { type FormEvent, type ReactNode, useState } from "react";
 import { ActionForm } from "../actions/action-form.tsx";
 import { disruptive } from "../actions/effect.ts";
@@ -13,11 +13,13 @@ import { FormFooter } from "../actions/form-footer.tsx";
 import { useTRPC } from "../api/trpc.ts";
 import { useRefreshJobs } from "../jobs/use-job.ts";
 import { type DatabaseFormProps, StartedJob } from "./job-form.tsx";
+import { RestorableTimes } from "./restorable-times.tsx";
 
 export function RestoreForm(props: DatabaseFormProps): ReactNode {
   const { target, onClose } = props;
   const [isLatest, setLatest] = useState(false);
   const [time, setTime] = useState("");
+  const database = useQuery(useTRPC().databases.get.queryOptions(target));
   const plan = useMutation(useTRPC().databases.planRestore.mutationOptions());
   // The time that was planned, because the field can change while the plan loads.
   if (plan.data)
@@ -31,6 +33,14 @@ export function RestoreForm(props: DatabaseFormProps): ReactNode {
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
   return (
     <form className="grid gap-4" onSubmit={submit}>
+      <SummaryList
+        items={[
+          {
+            term: "Restorable",
+            value: <RestorableTimes ranges={database.data?.backup?.restorable ?? null} />,
+          },
+        ]}
+      />
       <ChoiceField
         label="Restore to"
         value={isLatest ? "latest" : "time"}

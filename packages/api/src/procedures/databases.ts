@@ -8,7 +8,13 @@ import { jobOf } from "./patch.ts";
 
 const target = z.strictObject({ cluster: nameInput, group: nameInput });
 const time = z.number().int().min(0).max(8.64e15);
-const restorePoint = target.extend({ at: time.nullable().default(null) });
+const backupLabel = z
+  .string()
+  .regex(/^\d{8}-\d{6}F(_\d{8}-\d{6}[DI])?$/, "Expected the label of a backup, such as 20270105-023000F");
+const restorePoint = target.extend({
+  at: time.nullable().default(null),
+  backup: backupLabel.nullable().default(null),
+});
 
 const databaseName = z.string().regex(databaseNamePattern, databaseNameHint);
 
@@ -43,7 +49,7 @@ export const databases = router({
     .input(target.extend({ testOnly: z.boolean().default(false) }))
     .mutation(async ({ ctx, input }) => jobOf(ctx, unwrap(await ctx.databaseJobs.backUp(ctx.actor, input)))),
 
-  /** Says what a restore would lose and keep, and changes nothing. A null `at` is the end of the archive. */
+  /** Says what a restore would lose and keep, and changes nothing. A null `at` is the end of the archive. `backup` is the label of the one to start from. */
   planRestore: needs("deploy", "pair")
     .input(restorePoint)
     .mutation(async ({ ctx, input }) => unwrap(await ctx.databaseJobs.planRestore(input))),

@@ -1,7 +1,14 @@
 /** Turns the state of a group's backup into a problem or a risk. */
 import { type Fix, fixTo, fixWith } from "../fixes/fix.ts";
-import { backupPort, defineMessages, render } from "../fleet/index.ts";
-import type { BackupFailure, BackupState, MscsGroup } from "../mscs/index.ts";
+import { backupPort, defineMessages, render, shellWord } from "../fleet/index.ts";
+import { bytes } from "../format/format.ts";
+import {
+  type BackupFailure,
+  type BackupState,
+  type BackupStatus,
+  type MscsGroup,
+  versionTrouble,
+} from "../mscs/index.ts";
 import { createProblem, type Problem, type ProblemCode } from "../problems/index.ts";
 import { createRisk } from "./create.ts";
 import type { Risk } from "./risk.ts";
@@ -18,16 +25,30 @@ const problems: Partial<Record<BackupState["state"], [ProblemCode, string]>> = {
   unreadable: ["backup-unreadable", "Check the repository, and that both nodes can read it."],
 };
 
+/** `otherStanza` has newer backups than the database's own. */
+export function foreignFix(id: string, otherStanza: string | null): string {
+  const choose = (stanza: string): string =>
+    `bulkhead database backup ${shellWord(id)} --stanza ${shellWord(stanza)}`;
+  const back = otherStanza === null ? "use" : `run ${choose(otherStanza)}, and then use`;
+  return `To get that database back, ${back} bulkhead database restore. To back up this one instead, run ${choose("NAME")} with a new name.`;
+}
+
 /** For the backups that Bulkhead takes. */
-function managedFix(cluster: string, group: string, state: BackupState["state"]): Fix {
+function managedFix(
+  cluster: string,
+  group: string,
+  state: BackupState["state"],
+  otherStanza: string | null,
+): Fix {
   const backUp = { kind: "database", verb: "backUp", cluster, group } as const;
   if (state === "unreadable")
     return {
       fix: `Check the backup machine, and that the nodes reach it on TCP port ${backupPort}, or reach the S3 storage.`,
     };
-  if (state === "foreign")
+  if (state === "foreign") return { fix: foreignFix(`${cluster}/${group}`, otherStanza) };
+  if (state === "wal-gap")
     return {
-      fix: "To get that database back, use bulkhead database restore. To back up this one instead, set a new backup.stanza.",
+      fix: "Bulkhead takes a new backup as soon as the primary reaches the repository. If this stays, check the backup machine.",
     };
   return fixWith`${backUp}. If that fails, its job names the cause.`;
 }
@@ -36,9 +57,10 @@ export function backupProblems(
   pair: string,
   { name: group, backup }: MscsGroup,
   { state, message }: BackupState,
+  otherStanza: string | null = null,
 ): Problem[] {
   const [code, usual = null] = problems[state] ?? [];
-  const fix = backup?.machine ? managedFix(pair, group, state) : { fix: usual };
+  const fix = backup?.machine ? managedFix(pair, group, state, otherStanza) : { fix: usual };
   const subject = { kind: "group", name: group } as const;
   const key = `${code} ${pair}/${group}`;
   return code ? [createProblem(code, { kind: "mscs", name: pair }, { key, subject, message, ...fix })] : [];
@@ -63,6 +85,22 @@ const say = defineMessages({
     message: `The last backup of ${cluster}/${group} could not be restored in a test. ${failure}`,
     ...fixWith`Fix the cause, then ${{ kind: "database", verb: "backUp", cluster, group }}, which also tests the new backup.`,
   }),
+  "backup-failed": (
+    cluster: string,
+    group: string,
+    { node, message }: { node: string; message: string },
+  ) => ({
+    message: `The last backup of ${cluster}/${group} has failed on ${node}. ${message}`,
+    ...fixWith`Fix the cause, then ${{ kind: "database", verb: "backUp", cluster, group }}.`,
+  }),
+  "disk-full": (
+    cluster: string,
+    group: string,
+    { node, freeBytes }: { node: string; freeBytes: number },
+  ) => ({
+    message: `The repository of ${cluster}/${group} takes no more backups or WAL, because only ${bytes(freeBytes)} are free on its disk on ${node}.`,
+    ...fixWith`Free up space or enlarge the disk. Or lower backup.keepDays, then ${{ kind: "database", verb: "backUp", cluster, group }}.`,
+  }),
   "not-checked": (pair: string, group: string, failure: string) => ({
     message: `The backup of ${pair}/${group} was not checked.`,
     evidence: [failure],
@@ -82,6 +120,38 @@ export function backupRisks(
     return [createRisk("no-backup", scope, say("no-backup", pair, service, canBeManaged))];
   if (failure === null) return [];
   return [createRisk("not-checked", { ...scope, key: "backup" }, say("not-checked", pair, service, failure))];
+}
+
+/** The first cause only, because each makes the later ones happen. A failure from before `since` has been overcome. */
+export function machineProblem(
+  cluster: string,
+  group: string,
+  { machines, since }: { machines: readonly (BackupStatus & { node: string })[]; since: number },
+): Problem | null {
+  const problem = (code: ProblemCode, text: Fix & { message: string }): Problem =>
+    createProblem(
+      code,
+      { kind: "mscs", name: cluster },
+      { key: `${code} ${cluster}/${group}`, subject: { kind: "group", name: group }, ...text },
+    );
+  const versions = versionTrouble(machines);
+  if (versions) {
+    const { message, fix } = render(versions);
+    return problem("backup-versions", {
+      message: `The backups of ${cluster}/${group} don't work. ${message}`,
+      fix,
+    });
+  }
+  for (const { node, fullAtBytes, failure } of machines) {
+    if (fullAtBytes !== null)
+      return problem(
+        "backup-disk-full",
+        render(say("disk-full", cluster, group, { node, freeBytes: fullAtBytes })),
+      );
+    if (failure && failure.at > since)
+      return problem("backup-failed", render(say("backup-failed", cluster, group, { node, ...failure })));
+  }
+  return null;
 }
 
 export function restoreTestProblem(cluster: string, group: string, { at, message }: BackupFailure): Problem {

@@ -23,6 +23,9 @@ const preventingFailover: readonly ProblemCode[] = [
   "backup-old",
   "backup-unusable",
   "backup-unreadable",
+  "backup-failed",
+  "backup-disk-full",
+  "backup-versions",
 ];
 
 /** A maintenance window silences alerts, but makes nothing ready, so it changes no severity. */

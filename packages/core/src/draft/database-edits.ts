@@ -94,6 +94,10 @@ export function withBackups(file: PlainMap, name: GroupName, choice: BackupChoic
   });
 }
 
+export function withStanza(file: PlainMap, name: GroupName, stanza: string): PlainMap {
+  return setAt(file, [...groupPath(file, name), "backup", "stanza"], stanza);
+}
+
 /** With null, the database no longer names a source. A group without a replicated PostgreSQL stays as it is. */
 export function withSource(file: PlainMap, name: GroupName, source: SourceChoice | null): PlainMap {
   const path = databasePath(file, name);

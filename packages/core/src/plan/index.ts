@@ -17,6 +17,7 @@ export { planFleet } from "./planner.ts";
 export * from "./recommended-timers.ts";
 export { asAlreadyDeployed, isWallRule } from "./refusals.ts";
 export { needsReleaseOf } from "./release-conflicts.ts";
+export { repositoriesIn } from "./repositories.ts";
 export { type DeclaredService, linksIn, observerFilesOf, observersOf, servicesIn } from "./services.ts";
 export { mergeIntents, revertedChanges, type Versions } from "./three-way-merge.ts";
 export * from "./types.ts";

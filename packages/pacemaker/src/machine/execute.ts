@@ -22,6 +22,8 @@ export interface ExecuteOptions {
   timeoutMs?: number;
   /** For tools that print times without a zone. Defaults to the machine's time zone. */
   timeZone?: "UTC";
+  /** Interrupts the process with SIGINT, and still waits for it to exit. */
+  signal?: AbortSignal;
 }
 
 /** Runs a program to completion and returns its result. Rejects only if the program could not be started. */
@@ -70,7 +72,12 @@ const start: Execute = (command, args, options = {}) =>
     child.on("error", (error: NodeJS.ErrnoException) =>
       reject(error.code === "ENOENT" ? new MissingToolError(command) : error),
     );
-    child.on("close", (code) => resolve({ code, stdout: stdout(), stderr: stderr() }));
+    const interrupt = (): void => void child.kill("SIGINT");
+    options.signal?.addEventListener("abort", interrupt);
+    child.on("close", (code) => {
+      options.signal?.removeEventListener("abort", interrupt);
+      resolve({ code, stdout: stdout(), stderr: stderr() });
+    });
     // A tool may close stdin without reading it. Its exit code reports any real error.
     child.stdin.on("error", () => {});
     child.stdin.end(options.stdin ?? "");

@@ -3,14 +3,17 @@
 import { errorText, escapeControls } from "@bulkhead/core/fleet";
 import {
   type BackupReport,
+  droppedWalFile,
   groupPolicyOf,
+  isArchived,
   type MscsPolicy,
   type WalPosition,
   walGap,
 } from "@bulkhead/core/mscs";
-import { lastBackupIn } from "@bulkhead/core/mscs/pgbackrest";
+import { isUpgradeOfStanza, lastBackupIn } from "@bulkhead/core/mscs/pgbackrest";
 import { type Execute, execute } from "@bulkhead/pacemaker";
 import type { CommandResult } from "@bulkhead/protocol";
+import { listCommand, parseListing } from "../../backups/archive-listing.ts";
 import { unsandboxed } from "../../outside-sandbox.ts";
 import { asPostgres } from "./access.ts";
 import { readBackupTime } from "./backup-time.ts";
@@ -21,7 +24,10 @@ type Run = (command: string[]) => ReturnType<Execute>;
 
 interface Server extends WalPosition {
   systemId: string;
+  major: number;
   archiveCommand: string;
+  /** The path of the file that says that WAL was dropped, if it exists. */
+  droppedFile: string | null;
 }
 
 const timeoutMs = 30_000;
@@ -30,18 +36,16 @@ const timeoutMs = 30_000;
 const invalidOption = 31;
 
 // It fails on a replica.
-const serverQuery = `SELECT json_build_object(
+export const serverQuery: string = `SELECT json_build_object(
   'systemId', (SELECT system_identifier::text FROM pg_control_system()),
   'archiveCommand', current_setting('archive_command'),
+  'major', current_setting('server_version_num')::int / 10000,
+  'droppedFile', (SELECT path FROM concat(current_setting('data_directory'), '/pg_wal/${droppedWalFile}') path WHERE (pg_stat_file(path, true)).size IS NOT NULL),
   'segmentBytes', pg_size_bytes(current_setting('wal_segment_size')),
   'current', segment,
   'waiting', (SELECT left(min(name), 24) FROM pg_ls_archive_statusdir() WHERE name ~ '^[0-9A-F]{24}[.]ready$'),
   'history', coalesce(pg_read_file('pg_wal/' || left(segment, 8) || '.history', 0, 1000000, true), ''))
 FROM pg_walfile_name(pg_current_wal_flush_lsn()) segment`;
-
-/** Keeps only the names from the backup's first segment on, because an archive can have millions of files. */
-const listScript = `first=$1; shift; { "$@" && echo complete; } | awk -F/ -v first="$first" '{ name = substr($NF, 1, 24) }
-  /^complete$|history$/ || substr($NF, 25, 1) == "-" && name "" >= first "" { print name }'`;
 
 /** `source` is the command or stanza that the controller expects, because a new policy may not have arrived yet. */
 export async function readBackup(
@@ -106,6 +110,20 @@ export async function fromCommand(run: Run, command: string[]): Promise<BackupRe
 }
 
 export async function fromPgBackRest(run: Run, server: Server, named: string | null): Promise<BackupReport> {
+  const report = await fromRepository(run, server, named);
+  if (!server.droppedFile || report.result === "wal-gap") return report;
+  if (report.result === "unreadable")
+    return {
+      ...report,
+      result: "wal-gap",
+      isUnreachable: true,
+      text: `the primary has dropped WAL to keep its disk from filling up, and cannot read the repository: ${report.text}`,
+    };
+  await run(["rm", "-f", "--", server.droppedFile]);
+  return report;
+}
+
+async function fromRepository(run: Run, server: Server, named: string | null): Promise<BackupReport> {
   const [, program = "pgbackrest", words = ""] =
     /(?:^|[\s"'])((?:\/[\w./-]*\/)?pgbackrest)["']?(\s.*)/.exec(server.archiveCommand) ?? [];
   const option = (name: string): string | undefined =>
@@ -133,22 +151,14 @@ export async function fromPgBackRest(run: Run, server: Server, named: string | n
   }
   if (info.code !== 0) return found("unreadable", info.stderr || "pgBackRest did not answer");
   const { report, wal } = lastBackupIn(info.stdout, server.systemId);
+  if (report.result === "foreign") return { ...report, isUpgraded: isUpgradeOfStanza(info.stdout, server) };
   if (!wal) return report;
-  const list = await run([
-    "sh",
-    "-c",
-    listScript,
-    "sh",
-    wal.start,
-    ...command,
-    `--repo=${wal.repository}`,
-    "--recurse",
-    "repo-ls",
-    wal.path,
-  ]);
-  const archived = new Set(list.stdout.split("\n"));
-  if (!archived.has("complete"))
+  const list = await run(listCommand([...command, `--repo=${wal.repository}`], wal.path));
+  const listing = parseListing(list.stdout);
+  if (listing === null)
     return { ...report, result: "unreadable", text: list.stderr || "pgBackRest did not list the archive" };
-  const gap = walGap(wal, server, archived);
+  const has = (name: string): boolean =>
+    name.endsWith(".history") ? listing.histories.includes(name) : isArchived(listing.runs, name);
+  const gap = walGap(wal, server, { has });
   return gap === null ? report : { ...report, result: "wal-gap", text: gap };
 }

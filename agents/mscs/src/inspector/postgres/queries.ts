@@ -1,5 +1,5 @@
 /** The queries for PostgreSQL 13 to 18. Columns that only some versions have are read through `to_jsonb`. */
-import { type PostgresFacts, postgresSettings } from "@bulkhead/core/mscs";
+import { droppedWalFile, type PostgresFacts, postgresSettings } from "@bulkhead/core/mscs";
 import type { Execute } from "@bulkhead/pacemaker";
 import type { CatalogNeeds } from "./needs.ts";
 
@@ -41,7 +41,7 @@ export interface ServerState
 export const fileSettings =
   /^(ssl|ssl_\w+_file|hba_file|ident_file|dynamic_library_path|\w+_preload_libraries|lc_(messages|monetary|numeric|time))$/;
 
-// pg_stat_archiver does not count a command that hangs or is not found, so a minute without progress is a failure too.
+// pg_stat_archiver does not count a command that hangs or is not found, so a minute without progress is a failure too. Dropped WAL counts as archived there.
 export const serverQuery: string = `SELECT json_build_object(
   'isPrimary', NOT pg_is_in_recovery(),
   'fixed', (SELECT json_object_agg(name, setting) FROM pg_settings
@@ -61,7 +61,7 @@ export const serverQuery: string = `SELECT json_build_object(
     FROM pg_db_role_setting LEFT JOIN pg_roles r ON r.oid = setrole LEFT JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) item
     WHERE item LIKE 'synchronous_commit=%' AND rolname IS DISTINCT FROM 'bulkhead_replication' ORDER BY rolname, datname LIMIT 100),
   'isArchivingFailing', CASE WHEN current_setting('archive_mode') = 'always' OR current_setting('archive_mode') = 'on' AND NOT pg_is_in_recovery()
-    THEN EXISTS (SELECT FROM pg_stat_archiver, pg_ls_archive_statusdir() WHERE name LIKE '%.ready'
+    THEN (pg_stat_file('pg_wal/${droppedWalFile}', true)).size IS NOT NULL OR EXISTS (SELECT FROM pg_stat_archiver, pg_ls_archive_statusdir() WHERE name LIKE '%.ready'
       AND (last_failed_time > coalesce(last_archived_time, '-infinity')
         OR greatest(modification, last_archived_time, pg_postmaster_start_time()) < now() - interval '1 min'))
     ELSE false END,

@@ -4,6 +4,7 @@ import {
   databaseSecretName,
   type S3Choice,
   withBackups,
+  withStanza,
   witnessOf,
 } from "@bulkhead/core/draft/database-edits";
 import { readFleetData, withFleetData } from "@bulkhead/spec/document";
@@ -22,6 +23,7 @@ export interface BackupOptions {
   machine?: string;
   directory?: string;
   keySecret?: string;
+  stanza?: string;
   s3Endpoint?: string;
   s3Bucket?: string;
   s3Region?: string;
@@ -40,6 +42,8 @@ export async function backUp(session: Session, service: string, options: BackupO
     throw usageError(
       `${database.backup.machine} already backs up ${idOf(database)}, in ${database.backup.place}. To take a backup now, omit the options. To change the setup, edit the group's backup in the fleet file.`,
     );
+  if (options.stanza !== undefined)
+    return await changeStanza(session, database, { stanza: options.stanza, yes: options.yes });
   const request = { ...targetOf(database), testOnly: false };
   await reportJob(session, await session.api().databases.backUp.mutate(request));
 }
@@ -63,7 +67,7 @@ function s3Choice(group: string, options: BackupOptions): S3Choice | undefined {
 async function setUp(
   session: Session,
   database: Database,
-  { s3, directory, keySecret, yes, ...options }: BackupOptions & { s3: S3Choice | undefined },
+  { s3, directory, keySecret, stanza, yes, ...options }: BackupOptions & { s3: S3Choice | undefined },
 ): Promise<void> {
   const api = session.api();
   const target = targetOf(database);
@@ -78,7 +82,7 @@ async function setUp(
     secrets.push({ name: s3.keySecret, cluster: target.cluster, value: await readSecret("S3 secret key") });
   const changed = withBackups(file, target, { machine, keySecret: key.name, directory, s3 });
   const deployment = await deployWithSecrets(session, {
-    yaml: withFleetData(current.yaml, changed),
+    yaml: withFleetData(current.yaml, stanza === undefined ? changed : withStanza(changed, target, stanza)),
     base: current.planHash,
     secrets,
     async confirm(): Promise<void> {
@@ -86,11 +90,37 @@ async function setUp(
       showKey(key);
     },
   });
+  await reportSetup(session, database, { deployment, keySecret: key.name });
+}
+
+async function changeStanza(
+  session: Session,
+  database: Database,
+  { stanza, yes }: { stanza: string; yes: boolean },
+): Promise<void> {
+  const current = await session.api().intent.current.query();
+  const deployment = await deployWithSecrets(session, {
+    yaml: withFleetData(current.yaml, withStanza(readFleetData(current.yaml), targetOf(database), stanza)),
+    base: current.planHash,
+    secrets: [],
+    confirm: () => askUnless(yes),
+  });
+  await reportSetup(session, database, { deployment });
+}
+
+async function reportSetup(
+  session: Session,
+  database: Database,
+  result: { deployment: Awaited<ReturnType<typeof deployWithSecrets>>; keySecret?: string },
+): Promise<void> {
+  const { deployment } = result;
   if (deployment === null) return;
   const isDone = deployment.state === "done";
   const jobs =
-    isDone && !database.following ? await followFirstBackup(session, target, deployment.startedAt) : [];
-  if (session.json()) return print(true, { deployment, keySecret: key.name, jobs }, String);
+    isDone && !database.following
+      ? await followFirstBackup(session, targetOf(database), deployment.startedAt)
+      : [];
+  if (session.json()) return print(true, { ...result, jobs }, String);
   if (isDone && database.following) writeLine("The first backup is taken after the cutover.", "stderr");
   if (isDone) writeLine("If you keep a copy of the fleet file, update it with bulkhead export.", "stderr");
 }

@@ -62,6 +62,8 @@ const managed = {
   machine: "witness-1",
   place: "/backups",
   lastTest: null,
+  restorable: null,
+  obstacle: null,
   lastFailure: null,
   runningJob: null,
 };
@@ -198,6 +200,13 @@ describe("backup", () => {
       code: 1,
       out: expect.stringContaining("bad: failed"),
     });
+  });
+
+  it("changes the stanza, and says at once if that one has another database", async () => {
+    views({ backup: managed }, { backup: { ...managed, obstacle: "It has another database." } });
+    const { code, err } = await bulkhead("database backup sql --stanza moved");
+    expect([code, err]).toEqual([1, expect.stringContaining("none is taken. It has another database.")]);
+    expect(valueAt(planned(), [...group, "backup", "stanza"])).toBe("moved");
   });
 
   it("never replaces the key of an earlier attempt, and reads the S3 key from stdin", async () => {

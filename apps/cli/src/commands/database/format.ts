@@ -3,7 +3,8 @@
 import type { DatabaseServer } from "@bulkhead/api";
 import { shellWord } from "@bulkhead/core/fleet";
 import { bytes, count, duration, percent, rate, shortHash } from "@bulkhead/core/format";
-import { ago, table } from "../../output.ts";
+import { rangesText } from "@bulkhead/core/mscs";
+import { ago, table, timeText } from "../../output.ts";
 import { type Database, idOf } from "./find.ts";
 
 export function databaseText(database: Database, now: number): string {
@@ -63,11 +64,13 @@ function activityLines({ servers, transactionsPerSecond }: Database): string[] {
 function backupLines(database: Database, now: number): string[] {
   if (database.backup === null)
     return [`To let Bulkhead back it up: bulkhead database backup ${shellWord(idOf(database))}`];
-  const { machine, place, lastTest, lastFailure, runningJob } = database.backup;
+  const { machine, place, lastTest, lastFailure, restorable, obstacle, runningJob } = database.backup;
   const test = lastTest && `passed ${ago(lastTest.passedAt, now)}, and took ${duration(lastTest.durationMs)}`;
   return [
     `Backups: by ${machine}, in ${place}`,
     `Restore test: ${test ?? "none has passed yet"}`,
+    ...(restorable ? rangesText(restorable, timeText).map((range) => `Restorable: ${range}`) : []),
+    ...(obstacle ? [obstacle] : []),
     ...(lastFailure
       ? [`Job ${shortHash(lastFailure.job)} failed ${ago(lastFailure.at, now)}: ${lastFailure.message}`]
       : []),

@@ -9,15 +9,20 @@ import { askUnless, confirmLoss, reportJob } from "./job.ts";
 export async function restore(
   session: Session,
   database: Database,
-  { at, yes }: { at: number | null; yes: boolean },
+  { at, backup, yes }: { at: number | null; backup: string | null; yes: boolean },
 ): Promise<void> {
   const { databases } = session.api();
-  const request = { ...targetOf(database), at };
+  const request = { ...targetOf(database), at, ...(backup !== null && { backup }) };
   const plan = await databases.planRestore.mutate(request);
   const point = at === null ? "the end of its archive" : `${timeText(at)} local time`;
   await confirmLoss(yes, [
     `This restores ${idOf(database)} to ${point}, from the backup of ${timeText(plan.backupAt)} (${bytes(plan.bytes)}).`,
     ...plan.consequences.map((line) => `- ${line}`),
+    ...(plan.copyOptions
+      ? [
+          `To restore only a copy on another machine, decline, and give pgBackRest these options: ${plan.copyOptions}`,
+        ]
+      : []),
   ]);
   await reportJob(session, await databases.restore.mutate({ ...request, confirm: idOf(database) }));
 }

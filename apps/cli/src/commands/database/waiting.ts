@@ -47,13 +47,19 @@ export async function followFirstBackup(
   if (!session.json()) writeLine(`Waiting for the first backup of ${idOf(target)}.`, "stderr");
   for (;;) {
     const next = await waitFor(session, target, ({ backup }) => {
-      const { runningJob, lastFailure, lastTest } = backup ?? {};
+      const { runningJob, lastFailure, lastTest, obstacle } = backup ?? {};
+      if (obstacle && !runningJob) return obstacle;
       const passed = lastTest && lastTest.passedAt >= since ? lastTest.job : null;
       const failed = lastFailure && lastFailure.at >= since ? lastFailure.job : null;
       const unseen = [runningJob, failed].find((id) => id && !jobs.some((job) => job.id === id));
       return passed ? { id: passed, isLast: true } : unseen ? { id: unseen, isLast: false } : null;
     });
     if (next === null) break;
+    if (typeof next === "string") {
+      process.exitCode = 1;
+      writeLine(`Backups are set up, but none is taken. ${next}`, "stderr");
+      return jobs;
+    }
     const { id, isLast } = next;
     if (!jobs.some((job) => job.id === id))
       jobs.push(await watchJob(session, await session.api().jobs.get.query({ id })));

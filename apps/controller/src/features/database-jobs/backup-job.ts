@@ -1,8 +1,9 @@
 /** The job that takes a backup, and proves it by restoring it. It changes nothing on the pair, and so takes no lock. */
-import { defineMessages, type Message, paragraph, render } from "@bulkhead/core/fleet";
+import { defineMessages, type Message, paragraph, render, verbatim } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
 import { type BackupOutcome, type Mark, stanzaOf, withBackupOutcome } from "@bulkhead/core/mscs";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
+import { isWatchable } from "../backups/machines.ts";
 import { repositoryIdOf } from "../backups/records.ts";
 import { askDatabase } from "../databases/ask.ts";
 import {
@@ -27,6 +28,8 @@ const say = defineMessages({
     `${node} could not archive its latest WAL, so a restore would lose recent commits. Check that it reaches the repository, and that the encryption key is the original one.`,
   foreign: () =>
     "The backups are of another database. Restore them, or set a new backup.stanza for this database.",
+  planned: (node: string, backup: string) => `${node} could restore the database from the backup ${backup}.`,
+  "not-planned": (node: string) => `The agent on ${node} is too old to restore.`,
   "backed-up": (id: string) => `${id} is backed up.`,
   tested: (id: string, ms: number) =>
     `The latest backup of ${id} was restored and checked in ${duration(ms)}.`,
@@ -53,7 +56,12 @@ export async function scheduleBackups(sources: Sources, database: Database): Pro
 }
 
 async function backUp(step: Step): Promise<Progress> {
-  const progress = await runTask(step, { kind: "back-up", stanza: stanzaFor(step.database) });
+  const { mayAdopt } = step.sources.backups.records.get(step.database.id, inputOf(step.job.row).repository);
+  const progress = await runTask(step, {
+    kind: "back-up",
+    stanza: stanzaFor(step.database),
+    adopts: mayAdopt,
+  });
   if (progress.state === "done") step.sources.backups.forget(step.database.id);
   return progress;
 }
@@ -70,6 +78,23 @@ async function markPosition(step: Step): Promise<Progress> {
   return { state: "failed", message: isForeign ? say("foreign") : say("not-archived", primary) };
 }
 
+/** The test runs on the backup machine, but a restore runs on a node. */
+async function planOnNode(step: Step): Promise<Progress> {
+  const { sources, database } = step;
+  const primary = observe(sources, database)?.primary;
+  if (!primary) return noPrimary(database);
+  if (!isWatchable(sources, primary)) return { state: "skipped", message: say("not-planned", primary) };
+  const answer = await ask(step, primary, {
+    ask: "planRestore",
+    ...database.target,
+    at: null,
+    isTrial: true,
+  });
+  if (answer.ok) return { state: "done", message: say("planned", primary, answer.value.backup) };
+  const isVerdict = answer.code === "failed" && sources.hub.isOnline(primary);
+  return isVerdict ? { state: "failed", message: verbatim(answer.message) } : unanswered(answer);
+}
+
 function markOf({ job }: Step): Mark {
   const marked = stepOf(job.row, "mark");
   const mark = marked && dataOf(marked).mark;
@@ -82,7 +107,7 @@ function outcomeOf(row: JobRow, state: FinalState, at: number): BackupOutcome {
   const isTestVerdict =
     failed !== undefined &&
     !dataOf(failed).hasGivenUp &&
-    ["mark", "install", "test"].includes(dataOf(failed).action);
+    ["mark", "install", "test", "plan"].includes(dataOf(failed).action);
   return {
     job: row.id,
     startedAt: row.startedAt,
@@ -116,6 +141,7 @@ export class BackupJob implements JobKind {
       schedule: (step) => interruptibly(step, scheduleBackups(sources, step.database)),
       "back-up": backUp,
       mark: markPosition,
+      plan: planOnNode,
       install: (step) => runTask(step, { kind: "install-server", major: markOf(step).major }),
       test: (step) =>
         runTask(step, { kind: "test-restore", stanza: stanzaFor(step.database), mark: markOf(step) }),

@@ -1,5 +1,6 @@
 /** Answers an admin's requests about a database's backups. */
 import type { DatabaseBackupView } from "@bulkhead/api";
+import { foreignFix } from "@bulkhead/core/doctor";
 import { defaultBackupDirectory, followersOf } from "@bulkhead/core/mscs";
 import { repositoryIdOf } from "../backups/records.ts";
 import { type Database, observe, type Sources } from "./database.ts";
@@ -12,15 +13,22 @@ export function backupView(sources: Sources, database: Database): DatabaseBackup
   const { id, pair, group } = database;
   const { machine, s3, directory } = group.backup ?? {};
   if (!machine) return null;
-  const { lastTest, lastFailure, testFailure } = sources.backups.records.get(
+  const { lastTest, lastFailure, testFailure, mayAdopt } = sources.backups.records.get(
     id,
     repositoryIdOf(pair.cluster, group),
   );
+  const isForeign =
+    sources.backups.stateOf(id) === "foreign" && !mayAdopt && sources.backups.needOf(id) === null;
   return {
     machine,
     place: s3 ? `${s3.endpoint}/${s3.bucket}${directory ?? ""}` : (directory ?? defaultBackupDirectory),
     lastTest,
     lastFailure: lastFailure ?? testFailure,
+    // A test that has failed outweighs what the list of files suggests.
+    restorable: testFailure ? null : sources.backups.rangesOf(id),
+    obstacle: isForeign
+      ? `The repository has the backups of another database. ${foreignFix(id, sources.backups.otherStanzaOf(id))}`
+      : null,
     runningJob: runningBackupJob(sources, database)?.row.id ?? null,
   };
 }

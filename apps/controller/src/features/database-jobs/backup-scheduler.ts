@@ -1,5 +1,5 @@
-/** Starts the first backup of new data and the regular restore tests, and keeps the backup machine's timers set. */
-import { dueBackupWork, scheduleOf } from "@bulkhead/core/mscs";
+/** Starts the backups of new data and after a gap, starts the regular restore tests, and keeps the backup machine's timers set. */
+import { dueBackupWork, scheduleOf, withBackupNeed } from "@bulkhead/core/mscs";
 import { repositoryIdOf } from "../backups/records.ts";
 import { controllerActor } from "../deployments/apply.ts";
 import { scheduleBackups } from "./backup-job.ts";
@@ -47,7 +47,8 @@ export class BackupScheduler {
     const sources = this.#sources;
     const { backups, clock, runner } = sources;
     const { id, pair, group, nodes } = database;
-    const record = backups.records.get(id, repositoryIdOf(pair.cluster, group));
+    const repository = repositoryIdOf(pair.cluster, group);
+    const record = backups.records.get(id, repository);
     const holder = runner.lockHolder({ clusters: [pair.cluster], nodes });
     const isChanging = holder?.kind === "deployment" || holder?.kind === "database";
     const work = dueBackupWork(record, scheduleOf(group.backup ?? {}).testEveryDays, clock.nowMs());
@@ -55,23 +56,32 @@ export class BackupScheduler {
     // A repository of another database is waiting for a restore, and is left alone.
     const isReady =
       primary &&
-      backups.stateOf(id) !== "foreign" &&
+      (backups.stateOf(id) !== "foreign" || record.mayAdopt) &&
       !checkAgents(sources, [primary, group.backup?.machine ?? ""]);
     const isRunning = runningBackupJob(sources, database) !== undefined;
     if (record.isBackupDue && record.lastFailure === null && (isRunning || isChanging || (work && isReady)))
       backups.expectFirstBackup(id);
-    if (isRunning || isChanging || !isReady) return;
-    if (work) return await this.#start(database, work);
+    if (isRunning || isChanging) return;
+    const need = backups.needOf(id);
+    const needy = need && withBackupNeed(record, need);
+    if (needy) return await backups.records.update(id, repository, () => needy);
+    if (!isReady) return;
+    if (work) return await this.#start(database, work, record.mayAdopt === true);
     if (record.isBackupDue || clock.monotonicMs() < (this.#scheduleDueMs.get(id) ?? 0)) return;
     this.#scheduleDueMs.set(id, clock.monotonicMs() + scheduleEveryMs);
     // A failure shows as an old backup, and the next attempt follows anyway.
     await scheduleBackups(sources, database);
   }
 
-  async #start(database: Database, work: { hasBackup: boolean; hasTest: boolean }): Promise<void> {
+  async #start(
+    database: Database,
+    work: { hasBackup: boolean; hasTest: boolean },
+    mayAdopt: boolean,
+  ): Promise<void> {
     const sources = this.#sources;
     if (
-      sources.backups.stateOf(database.id) === null &&
+      !mayAdopt &&
+      ["unreadable", null].includes(sources.backups.stateOf(database.id)) &&
       (await sources.backups.refresh(database.id)) === "foreign"
     )
       return;

@@ -105,6 +105,101 @@ it("leaves another database's repository alone", async () => {
   expect([rig.pair.asked, problems(rig)]).toEqual([[], ["backup-missing"]]);
 });
 
+async function proven(): Promise<DatabaseRig> {
+  const rig = await open();
+  await rig.pass(15);
+  rig.pair.lastBackupAt = rig.clock.nowMs();
+  await rig.backups.refresh("data/sql");
+  return rig;
+}
+
+it.each([
+  [
+    "backup-failed",
+    "witness-1",
+    { failure: { at: 8e14, message: "Permission denied" } },
+    /Permission denied/,
+  ],
+  ["backup-disk-full", "witness-1", { fullAtBytes: 1_000 }, /no more backups or WAL/],
+  ["backup-versions", "db-2", { version: "2.45" }, /db-1 has 2.55.1.* db-2 has 2.45/],
+])(
+  "opens only %s within a minute, and keeps it while its machine is down",
+  async (code, node, status, message) => {
+    const rig = await proven();
+    const machine = rig.pair.at(node);
+    const healthy = machine.backups;
+    machine.backups = { ...healthy, ...status };
+    rig.pair.repository = "unreadable";
+    await rig.pass(20);
+    rig.pair.kill(node);
+    await rig.pass(40);
+    expect(rig.backups.problems?.()).toMatchObject([{ code, message }]);
+    Object.assign(machine, { isUp: true, backups: healthy });
+    rig.pair.repository = "ok";
+    await rig.backups.refresh("data/sql");
+    await rig.pass(20);
+    expect(problems(rig)).toEqual([]);
+  },
+);
+
+it("shows dropped WAL at once, and until the backup that it starts has closed the gap", async () => {
+  const rig = await proven();
+  await rig.pass(1);
+  expect((await rig.api.backup(sql))?.restorable).toEqual([{ from: 1_000, to: null }]);
+  Object.assign(rig.pair, {
+    isArchivingFailing: true,
+    repository: "wal-gap",
+    reportDetails: { isUnreachable: true },
+  });
+  await rig.pass(2);
+  expect([problems(rig), rig.backups.isExpected(archiving), (await rig.api.backup(sql))?.restorable]).toEqual(
+    [["backup-unusable"], true, null],
+  );
+  await rig.pass(60);
+  expect(rig.stored("backup")).toHaveLength(1);
+  rig.pair.reportDetails = {};
+  for (let second = 0; second < 30 && rig.pair.repository === "wal-gap"; second++) {
+    expect(problems(rig)).toEqual(["backup-unusable"]);
+    await rig.pass(1);
+  }
+  await rig.pass(30);
+  expect([problems(rig), rig.stored("backup").map(({ state }) => state)]).toEqual([[], ["done", "done"]]);
+});
+
+it("backs up a database after its major upgrade", async () => {
+  const rig = await proven();
+  Object.assign(rig.pair, {
+    isArchivingFailing: true,
+    repository: "foreign",
+    reportDetails: { isUpgraded: true },
+  });
+  await rig.pass(20);
+  expect([rig.pair.repository, problems(rig), risks(rig)]).toEqual(["ok", [], []]);
+});
+
+it("backs up a database that has moved in, although the stanza belonged to another", async () => {
+  const rig = await DatabaseRig.open({ data: "source" });
+  rig.pair.source = "refused";
+  await rig.end(await rig.api.cutOver(admin, { ...sql, isSourceLost: false }));
+  await rig.pass(20);
+  expect([rig.pair.repository, problems(rig), risks(rig)]).toEqual(["ok", [], []]);
+});
+
+it.each(["none", "foreign"] as const)(
+  "proposes a stanza with newer backups if its own is %s",
+  async (result) => {
+    const rig = await open();
+    Object.assign(rig.pair, { repository: result, stanzas: [{ name: "moved", lastBackupAt: 5 }] });
+    await rig.pass(15);
+    const advice = "bulkhead database backup data/sql --stanza moved";
+    expect([rig.stored("backup"), rig.backups.problems?.()]).toMatchObject([
+      [],
+      [{ fix: expect.stringContaining(advice) as string }],
+    ]);
+    expect(JSON.stringify(await rig.api.planRestore({ ...sql, at: null, backup: null }))).toContain(advice);
+  },
+);
+
 it("tests only on request with testEveryDays 0", async () => {
   const rig = await open({ testEveryDays: 0 });
   await rig.pass(15);

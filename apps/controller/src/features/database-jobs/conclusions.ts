@@ -7,15 +7,17 @@ import { systemEvent } from "../../base/audit-events.ts";
 import { jobDetail } from "../jobs/job-events.ts";
 import { type Conclusion, type FinalState, hasFailed } from "../jobs/job-kind.ts";
 import { jobMessage } from "../jobs/messages.ts";
-import { hasBegun, inputOf, type JobInput, stepOf, suffixOf } from "./stored-job.ts";
+import { dataOf, hasBegun, inputOf, type JobInput, stepOf, suffixOf } from "./stored-job.ts";
 
-const again = ({ work, at }: JobInput, id: string): string =>
-  `bulkhead database ${shellWord(work)} ${shellWord(id)}${work === "restore" ? ` --to ${shellWord(at ? new Date(at).toISOString() : "latest")}` : ""}`;
+const again = ({ work, at, backup }: JobInput, id: string): string =>
+  `bulkhead database ${shellWord(work)} ${shellWord(id)}${work === "restore" ? ` --to ${shellWord(at ? new Date(at).toISOString() : "latest")}` : ""}${backup ? ` --backup ${shellWord(backup)}` : ""}`;
 
 const say = defineMessages({
   halted: (step: string) => `Halted at the step "${step}".`,
   restored: (id: string, at: number | null) =>
     `${id} is restored to ${at === null ? "the end of its archive" : utcSecond(at)}.`,
+  "last-commit": (at: number | null) =>
+    at === null ? "It has no commit from after its backup." : `Its last commit is from ${utcSecond(at)}.`,
   follows: (id: string) => `${id} follows its source with a new copy.`,
   "cut-over": (id: string) =>
     `${id} takes writes, and no longer follows its source. Point its clients at it, and keep the source from starting again.`,
@@ -49,8 +51,14 @@ export function haltOf({ steps, canceledBy }: JobRow): Message {
 /** `isOffline`: the group is known to be offline, or the job may have left it so. */
 export function replacementResult(row: JobRow, state: FinalState, isOffline: boolean): Message {
   const [id, input, suffix] = [row.subject, inputOf(row), suffixOf(row)];
+  const finish = stepOf(row, "finish");
+  const restored = finish && dataOf(finish).restored;
   const success = {
-    restore: paragraph(say("restored", id, input.at ?? null), say("kept", suffix)),
+    restore: paragraph(
+      say("restored", id, input.at ?? null),
+      restored !== undefined && say("last-commit", restored.lastCommitAt),
+      say("kept", suffix),
+    ),
     follow: paragraph(say("follows", id), say("kept", suffix)),
     cutover: say("cut-over", id),
     backup: null,

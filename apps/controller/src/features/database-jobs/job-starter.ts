@@ -49,8 +49,13 @@ export class JobStarter {
         actor: request.actor,
         now: this.#sources.clock.nowMs(),
       });
-      const { at, isSourceLost } = planned;
-      const detail = { job: row.id, ...(at !== undefined && { at }), ...(isSourceLost && { isSourceLost }) };
+      const { at, backup, isSourceLost } = planned;
+      const detail = {
+        job: row.id,
+        ...(at !== undefined && { at }),
+        ...(backup && { backup }),
+        ...(isSourceLost && { isSourceLost }),
+      };
       await this.#sources.runner.create(row, this.#event(request, detail));
       return { id: row.id };
     });

@@ -1,4 +1,5 @@
 /** Why a database job is not started. */
+import { foreignFix } from "@bulkhead/core/doctor";
 import { managedDatabases } from "@bulkhead/core/fields";
 import { createRefusal, defineMessages, type Message, type Refusal, render } from "@bulkhead/core/fleet";
 import { utcSecond } from "@bulkhead/core/format";
@@ -74,6 +75,14 @@ export const objection = defineMessages({
   "not-planned": (message: string) => ({
     reason: message,
     cure: "Check the time, the repository and its key, and try again.",
+  }),
+  "no-room": (node: string, shortage: string) => ({
+    reason: `${node} could not copy the restored data. ${shortage}`,
+    cure: "Both nodes keep their current data, so each needs room for a second copy.",
+  }),
+  "other-stanza": (id: string, stanza: string) => ({
+    reason: `The newest backups in its repository are in the stanza ${stanza}.`,
+    cure: foreignFix(id, stanza),
   }),
   "kept-offline": (job: LockHolder) => ({
     reason: `Its data is being replaced by ${jobLabel(job)}, which brings it online afterward.`,

@@ -23,7 +23,7 @@ import {
   untilProtected,
   whileOffline,
 } from "./pair-steps.ts";
-import { ask, type Progress, type Step, StepRunner } from "./step-runner.ts";
+import { ask, type Progress, type Step, StepRunner, unanswered } from "./step-runner.ts";
 import { dataOf, hasBegun, inputOf, type JobInput, replacingWork, stepOf, suffixOf } from "./stored-job.ts";
 import { cleanUpTimeoutMs, runTask, stopTask } from "./tasks.ts";
 
@@ -38,6 +38,7 @@ const say = defineMessages({
     reason: `The data of ${id} is being switched, and stopping now would leave it offline.`,
     cure: "Wait for the job. You can cancel it whenever a step is blocked.",
   }),
+  "no-room": (node: string, shortage: string) => `${node} could not copy the restored data. ${shortage}`,
   "left-behind": () => "This step may have been done in part. Check the database with bulkhead status.",
   "left-staged": (node: string) =>
     `The restored copy on ${node} could not be removed. The next restore replaces it.`,
@@ -64,6 +65,19 @@ async function archive(step: Step): Promise<Progress> {
     : skipped;
 }
 
+/** Only now is the size of the data known that the peer must copy. */
+async function prepare(step: Step): Promise<Progress> {
+  const { nodes, target } = step.database;
+  const { at = null, backup = null } = inputOf(step.job.row);
+  const progress = await runTask(step, { kind: "prepare-restore", ...target, at, backup });
+  const [peer, bytes] = [nodes.find((node) => node !== step.node), progress.data?.restored?.bytes];
+  if (peer === undefined || bytes === undefined) return progress;
+  const answer = await ask(step, peer, { ask: "room", ...target, bytes });
+  if (!answer.ok) return unanswered(answer);
+  const { shortage } = answer.value;
+  return shortage === null ? progress : { state: "failed", message: say("no-room", peer, shortage) };
+}
+
 function replaceData(step: Step, hasRestore: boolean): Promise<Progress> {
   const suffix = suffixOf(step.job.row);
   return whileOffline(step, () =>
@@ -86,12 +100,7 @@ export class ReplacementJob implements JobKind {
     this.#sources = sources;
     this.#steps = new StepRunner(sources, {
       archive,
-      prepare: (step) =>
-        runTask(step, {
-          kind: "prepare-restore",
-          ...step.database.target,
-          at: inputOf(step.job.row).at ?? null,
-        }),
+      prepare,
       offline: takeOffline,
       finish: (step) =>
         whileOffline(step, () => runTask(step, { kind: "finish-restore", ...step.database.target })),
@@ -138,7 +147,12 @@ export class ReplacementJob implements JobKind {
     const database = findDatabase(this.#sources, inputOf(row));
     const live = "missing" in database ? null : observe(this.#sources, database);
     if (hasBegun(row, "set-aside", "promote") && !("missing" in database) && database.group.backup?.machine) {
-      await backups.records.update(row.subject, repository, () => newBackupRecord(repository, clock.nowMs()));
+      // A job that halted earlier may have left an empty database, which must not take over the stanza.
+      const mayAdopt = hasBegun(row, "promote") || stepOf(row, "replace")?.state === "done";
+      await backups.records.update(row.subject, repository, () => ({
+        ...newBackupRecord(repository, clock.nowMs()),
+        mayAdopt,
+      }));
       backups.forget(row.subject);
     }
     const staged = this.#staged.get(job);

@@ -2,6 +2,7 @@
 import type { RestorePlan } from "@bulkhead/api";
 import type { Refusal } from "@bulkhead/core/fleet";
 import { utcSecond } from "@bulkhead/core/format";
+import type { RestoreRequest } from "@bulkhead/core/mscs";
 import { type Database, observe, type Sources } from "./database.ts";
 import type { JobStarter, Request, Started } from "./job-starter.ts";
 import { checkLock, objection, refusalOf } from "./refusals.ts";
@@ -11,22 +12,22 @@ import { restoreSteps } from "./stored-job.ts";
 export async function showRestore(
   sources: Sources,
   database: Database,
-  { at }: { at: number | null },
+  request: RestoreRequest,
 ): Promise<RestorePlan | { refusals: Refusal[] }> {
-  const planned = await planRestore(sources, database, at);
+  const planned = await planRestore(sources, database, request);
   return "plan" in planned ? planned.plan : { refusals: [refusalOf(database.id, "restored", planned)] };
 }
 
 export async function restore(
   options: Sources & { starter: JobStarter },
   request: Request,
-  { at, confirm }: { at: number | null; confirm: string },
+  { at, backup, confirm }: RestoreRequest & { confirm: string },
 ): Promise<Started> {
   const { database } = request;
   const { id } = database;
   if (confirm.trim().toLowerCase() !== id.toLowerCase())
     return await options.starter.refuse(request, objection("unconfirmed", id));
-  const planned = checkLock(options, database) ?? (await planRestore(options, database, at));
+  const planned = checkLock(options, database) ?? (await planRestore(options, database, { at, backup }));
   if (!("plan" in planned)) return await options.starter.refuse(request, planned);
   return await options.starter.start(
     request,
@@ -35,6 +36,7 @@ export async function restore(
         work: "restore",
         title: `Restore of ${id}${at === null ? "" : ` to ${utcSecond(at)}`}`,
         at,
+        backup,
         wasOffline: observe(options, database)?.group.isOrderedOffline === true,
         steps: restoreSteps(database, planned.node),
       },

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { admin, DatabaseRig, sql } from "./testing/database-rig.ts";
 import { nodes } from "./testing/model-pair.ts";
 
-const request = { ...sql, at: 5_000, confirm: "data/sql" };
+const request = { ...sql, at: 5_000, backup: null, confirm: "data/sql" };
 const steps = [
   "Archive the latest WAL",
   "Restore the backup on db-1",
@@ -45,6 +45,28 @@ it("restores, keeps the previous data, ends protected, and then proves a new bac
   await rig.pass(20);
   expect(rig.stored("backup")).toMatchObject([{ state: "done", title: "Backup of data/sql" }]);
   expect(rig.backups.proofRisks("data")).toEqual([]);
+});
+
+it("says which commit is the last, and what else goes back", async () => {
+  const rig = await DatabaseRig.open();
+  rig.releases.push({ startedAt: 1_000, finishedAt: 2_000 }, { startedAt: 6_000, finishedAt: 7_000 });
+  const { consequences } = (await rig.api.planRestore(request)) as { consequences: string[] };
+  expect(consequences.join("\n")).toMatch(
+    /last commit .* 00:00:04 UTC[^]*1 release .* 00:00:06 UTC[^]*slots .* reports[^]*prices in shop/,
+  );
+  expect((await rig.end(await rig.api.restore(admin, request))).message).toContain(
+    "Its last commit is from 1970-01-01 00:00:04 UTC.",
+  );
+});
+
+it("changes nothing if the other node has no room, before or after the replay", async () => {
+  const [rig, started] = await begin();
+  rig.pair.at("db-2").shortage = "It needs 9 MB.";
+  expect((await rig.end(started)).message).toMatch(
+    /db-2 could not copy the restored data. It needs 9 MB. The data of data\/sql is unchanged/,
+  );
+  expect(rig.pair.finished).not.toContain("finish-restore db-1");
+  expect(JSON.stringify(await rig.api.restore(admin, request))).toMatch(/refusals.*db-2 could not copy/);
 });
 
 it("restores onto two empty nodes", async () => {

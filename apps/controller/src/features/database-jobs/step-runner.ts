@@ -54,8 +54,8 @@ export function ask<Request extends DatabaseRequest>(
   node: string,
   request: Request,
 ): Promise<Asked<Request["ask"]>> {
-  // For a mark, the primary waits until it is archived.
-  const timeoutMs = request.ask === "mark" ? 120_000 : 30_000;
+  // The primary waits until a mark is archived, and reads WAL for a plan.
+  const timeoutMs = request.ask === "mark" || request.ask === "planRestore" ? 120_000 : 30_000;
   return interruptibly(step, askDatabase(step.sources, { node, timeoutMs }, request));
 }
 

@@ -1,6 +1,6 @@
 /** The stored form of the jobs, and the steps that each job consists of. */
 import type { Actor, DatabaseTarget } from "@bulkhead/api";
-import type { Mark } from "@bulkhead/core/mscs";
+import type { Mark, Restored } from "@bulkhead/core/mscs";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import { repositoryIdOf } from "../backups/records.ts";
 import { type NewStep, newJob } from "../jobs/job-kind.ts";
@@ -15,6 +15,8 @@ export interface JobInput extends DatabaseTarget {
   repository: string;
   /** The time that a restore goes back to. Null is the end of the archive. */
   at?: number | null;
+  /** The label of the backup that the admin has chosen for a restore. */
+  backup?: string | null;
   /** An admin had taken the group offline before the job began. */
   wasOffline?: boolean;
   isSourceLost?: boolean;
@@ -27,6 +29,7 @@ const stepNames = {
   mark: () => "Mark the primary's position",
   install: (node: string) => `Install PostgreSQL on ${node}`,
   test: () => "Restore and check the backup",
+  plan: () => "Plan a restore on the primary",
   archive: () => "Archive the latest WAL",
   prepare: (node: string) => `Restore the backup on ${node}`,
   offline: () => "Take the database offline",
@@ -45,6 +48,7 @@ export interface StepData {
   /** Empty for a step that concerns the whole pair. */
   node: string;
   mark?: Mark;
+  restored?: Restored;
   /** The step halted without a result, for example because its machine could not be reached. */
   hasGivenUp?: true;
 }
@@ -79,7 +83,7 @@ export function backupJob(
 ): PlannedJob {
   const machine = group.backup?.machine ?? "";
   const backup = (["schedule", "back-up"] as const).map((action): PlannedStep => [action, machine]);
-  const test: PlannedStep[] = [["mark"], ["install", machine], ["test", machine]];
+  const test: PlannedStep[] = [["mark"], ["install", machine], ["test", machine], ["plan"]];
   return {
     work: "backup",
     title: `${hasBackup ? "Backup" : "Restore test"} of ${id}`,

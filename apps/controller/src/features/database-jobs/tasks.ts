@@ -15,8 +15,12 @@ const taskId = ({ jobId, position }: JobStepRow): string => `${jobId}.${position
 export async function runTask(step: Step, task: DatabaseTask): Promise<Progress> {
   const answer = await ask(step, step.node, { ask: "task", id: taskId(step.row), task });
   if (!answer.ok) return unanswered(answer);
-  const { state, message } = answer.value;
-  return { state: state === "running" ? "busy" : state, message: verbatim(message) };
+  const { state, message, restored } = answer.value;
+  return {
+    state: state === "running" ? "busy" : state,
+    message: verbatim(message),
+    ...(restored && { data: { restored } }),
+  };
 }
 
 /** For a step that ended without the task's own result. */

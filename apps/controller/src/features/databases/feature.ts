@@ -2,6 +2,7 @@
 import type { DatabasesContext, DatabaseTarget, Missing } from "@bulkhead/api";
 import { databaseProblems } from "@bulkhead/core/doctor";
 import type { Base, Feature } from "../../base/feature.ts";
+import { checkBackups } from "../backups/plan-check.ts";
 import type { CommandsFeature } from "../commands/feature.ts";
 import type { DeploymentsFeature } from "../deployments/feature.ts";
 import type { JobsFeature } from "../jobs/feature.ts";
@@ -48,7 +49,13 @@ export function startDatabases(
   const sampler = new DatabaseSampler({ ...base, readings });
   const restarts = new RestartJob(sources);
   runner.register(restarts);
-  deployments.applier.checkDatabases = (plan) => checkDatabases(sources, plan);
+  async function bytesOf(id: string): Promise<number> {
+    const database = deployedDatabases(fleetCache).find((one) => one.id === id);
+    const [server] = database ? await readings.read(database, 60_000) : [];
+    return server?.status?.databases.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0) ?? 0;
+  }
+  deployments.applier.checkDatabases = async (plan) =>
+    (await Promise.all([checkDatabases(sources, plan), checkBackups(sources, plan, bytesOf)])).flat();
   deployments.rollouts.applySettings = (change, work) => applySettings(sources, change, work);
 
   async function about<T>(

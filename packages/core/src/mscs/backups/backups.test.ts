@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { sampleGroup } from "../testing/sample.ts";
-import { lastBackupIn } from "./pgbackrest.ts";
+import { isUpgradeOfStanza, lastBackupIn } from "./pgbackrest.ts";
 import { backupState } from "./state.ts";
 import { walGap } from "./wal.ts";
 
@@ -80,6 +80,16 @@ it.each([
     { name: "sql", status: ok, db: [db], backup: [backup], ...change },
   ]).replaceAll(/"ID(.)"/g, "758000000000000000$1");
   expect(lastBackupIn(json, "7580000000000000001").report.result).toBe(result);
+});
+
+it.each([
+  [17, "1:5:A", true],
+  [17, "1:0:2", false],
+  [15, "1:5:A", false],
+])("version %i at the segment %s is an upgrade of the stanza's database: %s", (major, current, expected) => {
+  const archive = [{ database: backup.database, id: "15-1", max: wal("3:5:8") }];
+  const json = JSON.stringify([{ name: "sql", status: ok, db: [db], backup: [backup], archive }]);
+  expect(isUpgradeOfStanza(json, { major, current: wal(current) })).toBe(expected);
 });
 
 it("calls a backup old after eight days", () => {

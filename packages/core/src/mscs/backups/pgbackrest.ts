@@ -1,8 +1,8 @@
 /** Reads the output of `pgbackrest info --output=json` for one stanza. */
 
 import * as z from "zod";
+import type { StoredDatabase } from "./archive.ts";
 import type { BackupReport } from "./report.ts";
-import type { StoredBackup } from "./restore-choice.ts";
 
 const status = z.object({ code: z.number(), message: z.string() });
 const database = z.object({ id: z.number(), "repo-key": z.number() });
@@ -32,7 +32,7 @@ const otherError = 99;
 
 export interface LastBackup {
   report: BackupReport;
-  /** Where its WAL is, and its first and last segment. Absent unless it is a good backup of a running server. */
+  /** Where its WAL is, and its first and last segment. Absent unless it is a backup of a running server. */
   wal?: { repository: number; path: string; start: string; stop: string };
 }
 
@@ -43,40 +43,47 @@ function stanzaIn(json: string): z.infer<typeof stanzas>[0] {
   return stanzas.parse(JSON.parse(escaped.replaceAll(/("system-id":\s*)(\d+)/g, '$1"$2"')))[0];
 }
 
-/** The database that a stanza currently belongs to. */
-export interface StanzaContent {
-  systemId: string;
-  major: string;
-  /** The directory of its WAL in the repository, and the last segment there. */
-  archive: string;
-  lastSegment: string | null;
-  /** Oldest first. */
-  backups: StoredBackup[];
-}
-
-/** Null if the stanza doesn't exist. A string is the error of a repository that cannot be read. Throws if the output has another format. */
-export function contentOfStanza(json: string): StanzaContent | string | null {
+/**
+ * Oldest first, so the stanza belongs to the last one. Empty if it doesn't exist. A string is the error of a repository that cannot be
+ * read. Throws if the output has another format.
+ */
+export function databasesOfStanza(json: string): StoredDatabase[] | string {
   const stanza = stanzaIn(json);
   const broken = [...stanza.repo, stanza].find((one) => one.status.code === otherError);
-  if (broken) return broken.status.message;
-  const db = stanza.db.toSorted((a, b) => a.id - b.id).at(-1);
-  if (db === undefined) return null;
-  const backups = stanza.backup
-    .filter(({ database }) => database.id === db.id)
-    .map(({ label, timestamp, info, archive, lsn }) => ({
-      label,
-      finishedAt: timestamp.stop * 1000,
-      bytes: info?.size ?? 0,
-      lastSegment: archive.stop ?? "",
-      position: lsn?.stop ?? null,
+  return broken ? broken.status.message : databasesIn(stanza);
+}
+
+function databasesIn(stanza: z.infer<typeof stanzas>[0]): StoredDatabase[] {
+  return stanza.db
+    .toSorted((a, b) => a.id - b.id)
+    .map((db) => ({
+      systemId: db["system-id"],
+      major: db.version,
+      path: `archive/${stanza.name}/${db.version}-${db.id}`,
+      lastSegment: stanza.archive.find(({ database }) => database.id === db.id)?.max ?? null,
+      backups: stanza.backup
+        .filter(({ database }) => database.id === db.id)
+        .map(({ label, timestamp, info, archive, lsn, error }) => ({
+          label,
+          finishedAt: timestamp.stop * 1000,
+          bytes: info?.size ?? 0,
+          firstSegment: archive.start ?? "",
+          lastSegment: archive.stop ?? "",
+          position: lsn?.stop ?? null,
+          isDamaged: error === true,
+        })),
     }));
-  return {
-    systemId: db["system-id"],
-    major: db.version,
-    archive: `archive/${stanza.name}/${db.version}-${db.id}`,
-    lastSegment: stanza.archive.find(({ database }) => database.id === db.id)?.max ?? null,
-    backups,
-  };
+}
+
+/** pg_upgrade gives a database a new identifier, but continues its WAL. A new database begins at the start. */
+export function isUpgradeOfStanza(
+  json: string,
+  { major, current }: { major: number; current: string },
+): boolean {
+  const stored = databasesIn(stanzaIn(json)).at(-1);
+  return Boolean(
+    stored?.lastSegment && major > Number(stored.major) && current.slice(8) > stored.lastSegment.slice(8),
+  );
 }
 
 /** Throws if the output has another format. */
@@ -105,14 +112,15 @@ export function lastBackupIn(json: string, systemId: string): LastBackup {
         `pgBackRest stanza ${stanza.name}`,
       ),
     };
-  if (last.error) return { report: report("failed", `pgBackRest found damaged pages in ${last.label}`) };
   const {
     db,
     archive: { start, stop },
   } = last;
   const path = `archive/${stanza.name}/${db.version}-${db.id}`;
   return {
-    report: report("ok", `pgBackRest ${last.label}`),
+    report: last.error
+      ? report("failed", `pgBackRest found damaged pages in ${last.label}`)
+      : report("ok", `pgBackRest ${last.label}`),
     ...(start && stop && { wal: { repository: db["repo-key"], path, start, stop } }),
   };
 }

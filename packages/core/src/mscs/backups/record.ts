@@ -1,4 +1,5 @@
 /** What the controller remembers about the backups that it has started, and when the next backup or restore test is due. */
+import type { BackupReport } from "./report.ts";
 
 export interface BackupFailure {
   at: number;
@@ -13,6 +14,10 @@ export interface BackupRecord {
   replacedAt: number;
   /** The current data has no backup in this repository yet. */
   isBackupDue: boolean;
+  /** It is due because the WAL has a gap, and not because the data is new. */
+  hasGap?: boolean;
+  /** A cutover, a restore or an upgrade has made this data, so it may take over a stanza that belongs to another database. */
+  mayAdopt?: boolean;
   lastTest: { passedAt: number; durationMs: number; job: string } | null;
   /** The verdict of the last restore test, until one passes. */
   testFailure: BackupFailure | null;
@@ -46,7 +51,7 @@ export function newBackupRecord(repository: string, replacedAt = 0): BackupRecor
 export function withBackupOutcome(record: BackupRecord, outcome: BackupOutcome): BackupRecord {
   const { job, startedAt, at, hasBackedUp, testMs, failure, isCanceled } = outcome;
   if (startedAt < record.replacedAt || record.lastFailure?.job === job) return record;
-  const next = { ...record, isBackupDue: record.isBackupDue && !hasBackedUp };
+  const next = hasBackedUp ? { ...record, isBackupDue: false, hasGap: false, mayAdopt: false } : record;
   if (failure === null && isCanceled) return { ...next, retryAt: at + hourMs };
   if (failure === null) {
     const test = testMs !== null && {
@@ -65,6 +70,22 @@ export function withBackupOutcome(record: BackupRecord, outcome: BackupOutcome):
     failures: record.failures + 1,
     retryAt: at + pauseMs,
   };
+}
+
+/** Why the repository needs a backup now, or null. */
+export function backupNeed({ result, isUnreachable, isUpgraded }: BackupReport): "gap" | "upgrade" | null {
+  if (result === "foreign") return isUpgraded ? "upgrade" : null;
+  return result === "wal-gap" && !isUnreachable ? "gap" : null;
+}
+
+/** A new need ends the pause after earlier failures, which the same outage has usually caused. Null if the record already has it. */
+export function withBackupNeed(record: BackupRecord, need: "gap" | "upgrade"): BackupRecord | null {
+  const due = { ...record, isBackupDue: true, failures: 0, retryAt: 0 };
+  if (need === "upgrade") return record.mayAdopt ? null : { ...due, mayAdopt: true, lastFailure: null };
+  // New data has no WAL from an earlier backup.
+  return record.hasGap || (record.isBackupDue && record.lastFailure === null)
+    ? null
+    : { ...due, hasGap: true };
 }
 
 /** The daily backups are not among these, because the backup machine's own timers take them. */

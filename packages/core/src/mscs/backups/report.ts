@@ -9,5 +9,9 @@ export const backupReport = z.object({
   at: count.max(8.64e15).nullable(),
   /** The details, such as a program's error or the missing segment. */
   text: sentence,
+  /** With `wal-gap`: the repository could not be read, but the primary has dropped WAL. */
+  isUnreachable: z.boolean().optional(),
+  /** With `foreign`: this database is the stanza's own, after a major upgrade. */
+  isUpgraded: z.boolean().optional(),
 });
 export type BackupReport = z.infer<typeof backupReport>;

@@ -1,6 +1,6 @@
 /** What a fleet file declares for a replicated database, in the form that its nodes apply. */
 import { isSameJson, shellWord } from "../../fleet/index.ts";
-import { declaredDirectory, stanzaOf } from "../backups/managed.ts";
+import { archiveScript, declaredDirectory, stanzaOf } from "../backups/managed.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
 import { restartNeed } from "./setting-names.ts";
 
@@ -34,7 +34,7 @@ function archiving(pair: string, group: MscsGroup): Record<string, string> {
   const config = `${declaredDirectory}/pgbackrest.conf`;
   return {
     archive_mode: "on",
-    archive_command: `pgbackrest --config=${shellWord(config)} --stanza=${shellWord(stanzaOf(pair, group))} archive-push %p`,
+    archive_command: `sh ${shellWord(`${declaredDirectory}/${archiveScript}`)} pgbackrest --config=${shellWord(config)} --stanza=${shellWord(stanzaOf(pair, group))} archive-push %p`,
     // At most this much is lost together with both nodes.
     archive_timeout: "1min",
   };

@@ -132,6 +132,27 @@ export const pairCodes = {
       "`backup.command` fails, pgBackRest found damaged pages, or a segment is missing from the archive.",
     fix: "Fix the cause, and take a new backup.",
   },
+  "backup-failed": {
+    title: "A backup that Bulkhead takes has failed",
+    severity: "warn",
+    impact: "A restore starts from an older backup, and takes longer.",
+    causes: "The message quotes pgBackRest. A failover during the backup also ends it.",
+    fix: "Fix that cause, and run `bulkhead database backup`. A daily backup is also tried again after 15 minutes.",
+  },
+  "backup-disk-full": {
+    title: "The backup repository has no more room",
+    severity: "warn",
+    impact: "No backup is taken, and the WAL waits on the primary. Restores still work.",
+    causes: "Only the reserve that Bulkhead leaves to other programs is free on the repository's disk.",
+    fix: "Free up space or enlarge the disk. Or lower `backup.keepDays`, and take a backup.",
+  },
+  "backup-versions": {
+    title: "The machines have different or old versions of pgBackRest",
+    severity: "warn",
+    impact: "Archiving, backups and restores fail.",
+    causes: "Only some machines were updated, or they have different package sources.",
+    fix: "Install the same version on both nodes and on the backup machine.",
+  },
   "backup-unreadable": {
     title: "The backup repository cannot be read",
     severity: "warn",
@@ -186,7 +207,7 @@ export const pairCodes = {
     impact:
       "Backups lack the latest changes, and WAL fills the disk. If a replica takes over now, the archive has a gap until the former primary fills it.",
     causes:
-      "The last attempt to archive a segment failed, or segments have waited for a minute without progress.",
+      "The last attempt to archive a segment failed, or segments have waited for a minute without progress. If WAL was dropped, it lasts until the next backup.",
     fix: "Look for the archiver's error in PostgreSQL's log. If the former primary is lost for good, take a new base backup.",
     incident: "delayed",
   },

@@ -2,7 +2,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Actor, DatabaseJobsContext } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
-import { backupChecks, managedDatabases } from "@bulkhead/core/fields";
+import { backupChecks, exactRestores, managedDatabases } from "@bulkhead/core/fields";
 import type { DatabaseRequest, MscsPolicy, PairCommand } from "@bulkhead/core/mscs";
 import { sampleCommon, sampleGroup, samplePair, samplePairStatus } from "@bulkhead/core/mscs/testing/sample";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
@@ -37,6 +37,7 @@ export class DatabaseRig {
   readonly pair: ModelPair;
   readonly events: AuditEvent[] = [];
   readonly errors: unknown[] = [];
+  readonly releases: Pick<JobRow, "startedAt" | "finishedAt">[] = [];
   api!: DatabaseJobsContext;
   backups!: BackupsFeature;
   jobs!: JobsFeature;
@@ -132,7 +133,12 @@ export class DatabaseRig {
     const hub = {
       isOnline: (node: string) => isAlive() && pair.at(node).isUp,
       async command({ node, verb, args }: { node: string; verb: string; args: { request: string } }) {
-        const report = { result: pair.repository, at: clock.nowMs(), text: "" };
+        const report = {
+          result: pair.repository,
+          at: pair.lastBackupAt ?? clock.nowMs(),
+          text: "",
+          ...pair.reportDetails,
+        };
         const data =
           verb === "mscs.backup" ? report : pair.answer(node, JSON.parse(args.request) as DatabaseRequest);
         return { code: data ? "ok" : "failed", message: "", data };
@@ -172,8 +178,12 @@ export class DatabaseRig {
   }
 
   #report(node: string): object {
-    const inventory = { understands: [backupChecks, managedDatabases] };
-    const status = { service: "mscs", mscs: samplePairStatus(node, this.pair.view()) };
+    const inventory = { understands: [backupChecks, exactRestores, managedDatabases] };
+    const postgres = [{ group: "sql", isArchivingFailing: this.pair.isArchivingFailing, unloggedIn: [] }];
+    const status = {
+      service: "mscs",
+      mscs: { ...samplePairStatus(node, this.pair.view()), readiness: { postgres } },
+    };
     const online = this.pair.at(node).isUp;
     return { inventory, online, ...(online && { status, statusAt: this.clock.nowMs(), statusSentAt: null }) };
   }
@@ -195,6 +205,7 @@ export class DatabaseRig {
       jobs: {
         put,
         get: async (id: string) => this.#rows.get(id) ?? null,
+        list: async ({ kind }: { kind: string }) => (kind === "release" ? this.releases : []),
         storageId: async () => "1",
         unfinished: async () => copy([...this.#rows.values()].filter(({ state }) => state === "running")),
       },

@@ -1,5 +1,7 @@
 /** A pair with a replicated database and its backup machine, which answer like their agents and record what must never happen. */
 import type {
+  BackupReport,
+  BackupStatus,
   ClusterView,
   DatabaseRequest,
   DatabaseTask,
@@ -21,12 +23,16 @@ interface Machine {
   runs: "primary" | "replica" | "copying" | "follower" | null;
   position: number;
   hasCutoverRequest: boolean;
+  backups: BackupStatus;
+  /** Why it has no room for a restore. */
+  shortage: string | null;
   tasks: Map<string, TaskState & { task: DatabaseTask }>;
 }
 
 function machine(data: string | null): Machine {
   const idle = { staged: null, runs: null, hasCutoverRequest: false };
-  return { isUp: true, data, kept: [], position: 100, tasks: new Map(), ...idle };
+  const backups = { version: "2.55.1", fullAtBytes: null, failure: null };
+  return { isUp: true, data, backups, shortage: null, kept: [], position: 100, tasks: new Map(), ...idle };
 }
 
 const mark = {
@@ -60,12 +66,17 @@ export class ModelPair {
   readonly violations: string[] = [];
   /** The tasks that have finished, as `KIND NODE`. */
   readonly finished: string[] = [];
-  /** Every request, as `ASK NODE`. */
+  /** Every request but those that watch the backups, as `ASK NODE`. */
   readonly asked: string[] = [];
   readonly failing = new Set<DatabaseTask["kind"]>();
   isOrderedOffline = false;
   source: SourceFacts["hosts"][number]["state"] = "writable";
-  repository: "ok" | "none" | "foreign" = "ok";
+  repository: BackupReport["result"] = "ok";
+  reportDetails: Partial<BackupReport> = {};
+  /** Null for just now. */
+  lastBackupAt: number | null = null;
+  isArchivingFailing = false;
+  stanzas: { name: string; lastBackupAt: number }[] = [];
   readonly #hasSource: boolean;
 
   /** `data` is what both nodes start with. `source` is a copy of the source. */
@@ -124,12 +135,19 @@ export class ModelPair {
   /** Null if the request fails. */
   answer(node: string, request: DatabaseRequest): object | null {
     const own = this.at(node);
+    if (request.ask === "backupStatus") return own.backups;
+    if (request.ask === "stanzas") return { stanzas: this.stanzas };
+    if (request.ask === "restorable")
+      return { ranges: [{ from: 1_000, to: request.isCurrent ? null : 9_000 }] };
     this.asked.push(`${request.ask} ${node}`);
     switch (request.ask) {
       case "task": {
         const entry = own.tasks.get(request.id) ?? { state: "running", message: "", task: request.task };
         own.tasks.set(request.id, entry);
-        return { state: entry.state, message: `${request.task.kind}: ${entry.state}.` };
+        const isStaged =
+          entry.state === "done" && ["prepare-restore", "finish-restore"].includes(request.task.kind);
+        const restored = isStaged && { restored: { lastCommitAt: 4_000, bytes: 1 } };
+        return { state: entry.state, message: `${request.task.kind}: ${entry.state}.`, ...restored };
       }
       case "stopTask":
         own.tasks.delete(request.id);
@@ -149,7 +167,20 @@ export class ModelPair {
         own.hasCutoverRequest = true;
         return {};
       case "planRestore":
-        return { backup: "20270101-023000F", backupAt: 1, bytes: 1, dataDir: "/srv/sql" };
+        return {
+          backup: "20270101-023000F",
+          backupAt: 1,
+          isDamaged: false,
+          bytes: 1,
+          expectedBytes: 1,
+          dataDir: "/srv/sql",
+          lastCommitAt: 4_000,
+          copyOptions: null,
+          slots: ["reports"],
+          subscriptions: [{ name: "prices", database: "shop" }],
+        };
+      case "room":
+        return { shortage: own.shortage };
       case "mark":
         return own.runs === "primary" ? mark : null;
       default:
@@ -159,9 +190,10 @@ export class ModelPair {
 
   #run(own: Machine, peer: Machine): void {
     if (!own.isUp || this.isOrderedOffline) own.runs = null;
-    else if (own.hasCutoverRequest)
+    else if (own.hasCutoverRequest) {
       Object.assign(own, { data: "moved", runs: "primary", hasCutoverRequest: false });
-    else if (own.runs === "primary") return;
+      this.repository = "foreign";
+    } else if (own.runs === "primary") return;
     else if (peer.runs === "primary") {
       const isCurrent = own.runs === "copying" || own.data === peer.data;
       Object.assign(own, isCurrent ? { runs: "replica", data: peer.data } : { runs: "copying" });
@@ -174,6 +206,7 @@ export class ModelPair {
   #finish(node: string, task: DatabaseTask): "done" | "failed" {
     const own = this.at(node);
     if (this.failing.has(task.kind)) return "failed";
+    if (task.kind === "back-up" && this.repository === "foreign" && !task.adopts) return "failed";
     this.finished.push(`${task.kind} ${node}`);
     if (
       ["finish-restore", "replace-data"].includes(task.kind) &&

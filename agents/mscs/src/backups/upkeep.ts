@@ -1,0 +1,101 @@
+/** Keeps a machine's part of the backups set up while its pgBackRest is updated, and while a repository's disk fills up or is freed. */
+import { stat } from "node:fs/promises";
+import { errorText } from "@bulkhead/core/fleet";
+import { type BackupStatus, reserveOf } from "@bulkhead/core/mscs";
+import type { BundleSecrets } from "@bulkhead/protocol";
+import { createSerialQueue } from "@bulkhead/runtime";
+import { readOrNull } from "../files.ts";
+import { backupPlaceOf } from "./back-up.ts";
+import type { Host } from "./context.ts";
+import { ArchiveCache } from "./repository.ts";
+import { repositoryDisk } from "./room.ts";
+import { setUp } from "./setup.ts";
+import { programStamp } from "./software.ts";
+import type { ServerNeeds } from "./units.ts";
+
+const [watchMs, retryMs] = [1_000, 15_000];
+/** On the nodes, nothing fills up. */
+const nodeWatchMs = 10_000;
+
+export class Upkeep {
+  /** Files and units change one request at a time. */
+  readonly changes: ReturnType<typeof createSerialQueue> = createSerialQueue();
+  readonly cache: ArchiveCache = new ArchiveCache();
+  /** Null until the machine is set up. */
+  server: ServerNeeds | null = null;
+  #stamp: string | null = null;
+  #timer: NodeJS.Timeout | undefined;
+
+  apply(host: Host, secrets: BundleSecrets): Promise<void> {
+    return this.changes.run(async () => {
+      clearTimeout(this.#timer);
+      this.#timer = undefined;
+      await this.#setUp(host, secrets).finally(() => this.#watch(host, secrets, watchMs));
+    });
+  }
+
+  async status(host: Host, stanza: string): Promise<BackupStatus> {
+    const own = host.policy?.repositories?.find(
+      (one) => one.stanza === stanza && one.machine.node === host.node,
+    );
+    const { repository, failureFile } = own ? backupPlaceOf(host, own) : {};
+    const text = failureFile && (await readOrNull(failureFile))?.toString().trim();
+    const written = text && (await stat(failureFile).catch(() => null));
+    return {
+      version: this.server?.version ?? null,
+      fullAtBytes:
+        repository && this.server?.full.includes(repository)
+          ? (await repositoryDisk(host.run, repository)).freeBytes
+          : null,
+      failure: text && written ? { at: Math.floor(written.mtimeMs), message: text } : null,
+    };
+  }
+
+  async #setUp(host: Host, secrets: BundleSecrets): Promise<void> {
+    const stamp = await programStamp();
+    this.server = await setUp(host, secrets, await this.#fullRepositories(host));
+    this.#stamp = stamp ?? (await programStamp());
+  }
+
+  async #fullRepositories(host: Host): Promise<string[]> {
+    const full = [];
+    for (const directory of storedOn(host)) {
+      const { bytes, freeBytes } = await repositoryDisk(host.run, directory);
+      // Each change restarts the server, so a repository opens again only with some room.
+      if (freeBytes < reserveOf(bytes) * (this.server?.full.includes(directory) ? 1.1 : 1))
+        full.push(directory);
+    }
+    return full;
+  }
+
+  #watch(host: Host, secrets: BundleSecrets, afterMs: number): void {
+    if (!host.policy?.repositories?.length) return;
+    const check = async (): Promise<void> => {
+      if (this.#timer !== timer) return;
+      let nextMs = storedOn(host).length > 0 ? watchMs : nodeWatchMs;
+      try {
+        const [stamp, full] = [await programStamp(), await this.#fullRepositories(host)];
+        // A package manager removes the program for a moment.
+        if (
+          stamp !== null &&
+          this.server &&
+          (stamp !== this.#stamp || full.join("\0") !== this.server.full.join("\0"))
+        )
+          await this.#setUp(host, secrets);
+      } catch (error) {
+        host.log.warn({ problem: errorText(error) }, "cannot renew the setup of the backups");
+        nextMs = retryMs;
+      }
+      this.#watch(host, secrets, nextMs);
+    };
+    const timer = setTimeout(() => void this.changes.run(check), afterMs).unref();
+    this.#timer = timer;
+  }
+}
+
+function storedOn({ policy, node }: Host): string[] {
+  const stored = (policy?.repositories ?? []).filter(
+    ({ machine, s3 }) => machine.node === node && s3 === null,
+  );
+  return [...new Set(stored.map(({ directory }) => directory))];
+}
