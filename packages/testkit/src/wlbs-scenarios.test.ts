@@ -55,7 +55,7 @@ test.each(process.env.BULKHEAD_LONG === "1" ? [0, 1, 2, 3, 4, 5, 6, 7] : [0])(
 /** Regression seeds, each of which once violated an invariant. */
 const REGRESSION_SEEDS = [
   36, 82, 429, 662, 809, 1138, 1367, 1773, 1782, 2107, 3078, 3203, 3441, 3641, 4723, 4816, 5073, 5169, 5172,
-  5553, 6228, 6451, 6838, 8044, 9286, 2_000_193, 3_000_037, 4_000_000, 4_000_011,
+  5553, 6228, 6451, 6838, 8044, 9286, 2_000_193, 3_000_007, 3_000_037, 4_000_000, 4_000_011,
 ];
 test.each(REGRESSION_SEEDS)("scenario %i violates no invariant", { timeout: 120_000 }, (seed) => {
   const { report, violations } = runScenario(seed);

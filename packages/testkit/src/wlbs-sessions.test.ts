@@ -93,6 +93,32 @@ describe.each([0, 1])("sessions on a port list, with extended affinity of %i min
     lab.until(() => kernel.plane === null, "the drain ends", 4000);
   });
 
+  test("are not taken by a new owner that has missed the old owner's release", () => {
+    start(rules);
+    const flows = clients();
+    const hosts = connect(flows);
+    lab.network.setCuts([["web-3", "web-2"]]);
+    lab.host("web-3").command("drainstop");
+    // web-2 learns from web-1 that all hosts have released their buckets.
+    lab.until(() => lab.host("web-2").state.standing.view?.order === "commit", "the commit");
+    lab.run(50);
+    expect(flows.map((flow) => answering(flow, 20_500))).toEqual(hosts);
+    lab.network.setCuts([]);
+    lab.until(() => lab.isConverged(everybody), "the takeover", 2 * lab.policy.heartbeat.periodMs);
+    expect(flows.map((flow) => answering(flow, 20_500))).toEqual(hosts);
+  });
+
+  test("do not delay the takeover from a host that fails after a release that the new owner has missed", () => {
+    start(rules);
+    connect(clients());
+    lab.network.setCuts([["web-3", "web-2"]]);
+    lab.host("web-3").command("drainstop");
+    lab.until(() => lab.host("web-2").state.standing.view?.order === "commit", "the commit");
+    lab.host("web-3").crash();
+    const { periodMs, tolerance } = lab.policy.heartbeat;
+    lab.until(() => lab.isConverged(["web-1", "web-2"]), "the takeover", periodMs * (tolerance + 1));
+  });
+
   test("stay where they are when a host returns and takes buckets", () => {
     start(rules);
     lab.host("web-2").probe("ftp", false);

@@ -4,6 +4,7 @@
  * non-empty, which also recovers from lost pages.
  */
 
+import { reached } from "../membership/phases.ts";
 import { hasExceptions } from "../policy.ts";
 import type { Announced, DrainsPage, ExceptionsPage } from "../state/clients.ts";
 import { isSettled } from "../state/kernel.ts";
@@ -186,10 +187,12 @@ export function receiveExceptions(draft: Draft, message: Exceptions): void {
   draft.needsReevaluation = true;
 }
 
-/** Whether any member's newest exceptions have not fully arrived. */
+/** Whether any member's newest exceptions may not have fully arrived. */
 export function lacksExceptions(s: WlbsState): boolean {
   if (!(stickyPolicy(s)?.policy.rules ?? []).some(hasExceptions)) return false;
   return (s.standing.view?.members ?? []).some((member) => {
+    // The commit can reach us through a third host. A heartbeat from before the member's release names an outdated version.
+    if (!reached(s, member, "released")) return true;
     const announced = s.others.peers.get(memberKey(member))?.beat.exceptions ?? 0;
     return announced > (s.notices.exceptions.get(memberKey(member))?.whole?.version ?? 0);
   });
