@@ -70,6 +70,41 @@ test.each(nodes)("both sides report that %s served alone, even after a harmless 
   expect(reportersOf(lab, "two-coordinators")).toEqual(nodes);
 });
 
+test("no partition is reported if a host gives way before the others' kernels have taken its buckets", () => {
+  const lab = started(1, "serve");
+  const others = [lab.host("web-1"), lab.host("web-2")];
+  lab.network.setCuts(reversed(outgoing("web-3")));
+  lab.until(() => lab.isTogether(["web-3"]), "web-3 serves alone");
+  lab.run(300);
+  for (const host of others) host.installFault = "silent";
+  lab.until(
+    () => others.every(({ state }) => state.standing.view?.order === "commit"),
+    "the takeover begins",
+  );
+  lab.network.setCuts([]);
+  lab.until(() => lab.host("web-3").state.standing.view === null, "web-3 gives way");
+  for (const host of others) host.installFault = "none";
+  lab.run(4000);
+  expect(lab.violations).toEqual([]);
+  expect(lab.splitOverlaps).toBe(0);
+  expect(reportersOf(lab, "two-coordinators")).toEqual([]);
+});
+
+test("a host that served during a partition reports it, even if an install is pending when the sides meet", () => {
+  const lab = started(1, "serve");
+  lab.network.conditions = STEADY;
+  const host = lab.host("web-3");
+  lab.network.setCuts(bothWays(outgoing("web-3")));
+  lab.run(1000);
+  host.installMs = [300, 300];
+  host.feed({ kind: "announce", now: 0, isQuiet: false });
+  lab.network.setCuts([]);
+  lab.until(() => host.state.standing.view === null, "web-3 gives way", 250);
+  lab.run(4000);
+  expect(lab.splitOverlaps).toBeGreaterThan(0);
+  expect(reportersOf(lab, "two-coordinators")).toEqual(nodes);
+});
+
 test.each(nodes)("%s reports a one-way link while it cannot send", (node) => {
   const lab = started(1, "serve");
   lab.network.setCuts(outgoing(node));

@@ -22,7 +22,7 @@ import { install, release, sameMapping, take, usePolicy } from "../plane/plane.t
 import { updateResets } from "../plane/resets.ts";
 import { beginHandover, forgetSessions } from "../plane/sessions.ts";
 import { awaitClients, updateForeignClients } from "../plane/sticky.ts";
-import { isSettled, ownsAnything } from "../state/kernel.ts";
+import { isServing, isSettled } from "../state/kernel.ts";
 import { hasConverged } from "../state/membership.ts";
 import type { EpochStep, EpochView, Heartbeat, MemberId } from "../state/messages.ts";
 import {
@@ -294,7 +294,7 @@ export function enforceMajority(draft: Draft): void {
  * broken link also meets an epoch without it, but its lease has expired by the time of the takeover.
  */
 function areBothServing({ s, now }: Draft, beat: Heartbeat): boolean {
-  return s.kernel.leaseUntil > now && ownsAnything(s) && beat.phase === "applied" && !beat.draining;
+  return isServing(s, now) && beat.phase === "applied" && !beat.draining;
 }
 
 function recordConflict(draft: Draft, mine: EpochView, beat: Heartbeat): void {

@@ -5,6 +5,7 @@
 import { getOwn } from "../../fleet/records.ts";
 import { mappingDigest, ruleKey } from "../policy.ts";
 import type { StoredPolicy } from "../state/identity.ts";
+import { ownsAnything } from "../state/kernel.ts";
 import { type Draft, log, self, type WlbsState } from "../state/state.ts";
 import type { Distribution, OwnerTable } from "../table/distribution.ts";
 import { ALL_DRAINING, ALL_FOREIGN, type Marks, mapMarks } from "../table/marks.ts";
@@ -165,6 +166,8 @@ export function install(draft: Draft): void {
   kernel.askedAt = now;
   kernel.dirty = false;
   kernel.present = true;
+  if (!ownsAnything(s)) kernel.servesFrom = null;
+  else if (kernel.servesFrom === null || kernel.leaseUntil <= now) kernel.servesFrom = kernel.asked;
   kernel.leaseUntil = Math.max(kernel.leaseUntil, leaseUntil(s, now));
   const plane = planeOf(s, { active: s.policies.active.policy, me: s.identity.me, now });
   draft.effects.push({ kind: "install", plane, leaseUntil: kernel.leaseUntil });

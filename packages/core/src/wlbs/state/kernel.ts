@@ -23,6 +23,8 @@ export interface Kernel {
   /** Whether the last request was to have a plane and its virtual IPs installed. */
   present: boolean;
   leaseUntil: number;
+  /** The generation since which every plane has owned something, without a lapse of the lease. Null if the last one owns nothing. */
+  servesFrom: number | null;
   /** When the kernel last confirmed a newly draining bucket (Infinity if unconfirmed), and when draining buckets were last trimmed. */
   drainingSince: number;
   trimmedAt: number;
@@ -46,6 +48,7 @@ export function initialKernel(): Kernel {
     dirty: true,
     present: true,
     leaseUntil: 0,
+    servesFrom: null,
     drainingSince: 0,
     trimmedAt: 0,
     releases: 0,
@@ -61,4 +64,10 @@ export function isSettled({ kernel }: { kernel: Kernel }): boolean {
 /** Whether this host owns any bucket, or the traffic that matches no rule. */
 export function ownsAnything({ kernel }: { kernel: Kernel }): boolean {
   return kernel.isDefaultHost || kernel.slots.some((marks) => (marks?.owned ?? 0) > 0);
+}
+
+/** Whether the kernel is known to take new clients. Buckets that an unconfirmed install adds do not count. */
+export function isServing(s: { kernel: Kernel }, now: number): boolean {
+  const { servesFrom, confirmed, leaseUntil } = s.kernel;
+  return servesFrom !== null && servesFrom <= confirmed && leaseUntil > now && ownsAnything(s);
 }
