@@ -18,6 +18,8 @@ export const systemBuilder: Programs = {
   "/usr/share/keyrings/debian-archive-keyring.*": "debian-archive-keyring",
 };
 
+export const fileSystems: Programs = { "mkfs.ext4": "e2fsprogs", "mkfs.btrfs": "btrfs-progs" };
+
 export const integrationPrograms: Programs = {
   curl: "curl",
   jq: "jq",
@@ -26,7 +28,7 @@ export const integrationPrograms: Programs = {
   fish: "fish",
   ...keepalived,
   "iptables-restore": "iptables",
-  "mkfs.btrfs": "btrfs-progs",
+  ...fileSystems,
   bindfs: "bindfs",
   dnf: "dnf",
   pgbackrest: "pgbackrest",
