@@ -65,7 +65,7 @@ it("leads from init to a green doctor with two more commands", async () => {
   await typed("bulkhead alerts test duty");
   await typed("bulkhead doctor");
   expect(await lastTest()).toBeGreaterThan(0);
-  await typed("bulkhead show sql");
+  await expect.poll(() => typed("bulkhead show sql"), patience).toMatch(/^Restorable: .* to now/m);
   expect(await query("incidents.list", {})).toEqual([]);
   await openShop();
 });
@@ -158,6 +158,53 @@ it("announces an unreachable repository, and catches up afterward", async () => 
   await testRestore();
 });
 
+const aMinute = { timeout: 60_000, interval: 500 };
+const backupProblems = async () =>
+  (await snapshot()).problems.filter(({ code }) => /backup|archiv/.test(code));
+
+it("reports a nightly backup that fails within a minute, in pgBackRest's words", async () => {
+  const unit = "bulkhead-backup-data-sql-diff.service";
+  await sh(witness, `chown root: ${repository}/backup/data-sql/backup.info*; systemctl start ${unit}`);
+  await expect
+    .poll(backupProblems, aMinute)
+    .toMatchObject([{ code: "backup-failed", message: /Permission denied/ }]);
+  await sh(witness, `chown -R postgres: ${repository}; systemctl restart ${unit}`);
+  await expect.poll(backupProblems, patience).toEqual([]);
+});
+
+it("reports another version of pgBackRest, and restarts the server with each", async () => {
+  const server = () => sh(witness, "systemctl show -P MainPID bulkhead-pgbackrest");
+  const [before, wrapper] = [await server(), "/usr/local/bin/pgbackrest"];
+  const script = `#!/bin/sh\n[ "$1" != version ] || exec echo pgBackRest 2.99.0\nexec /usr/bin/pgbackrest "$@"`;
+  await sh(witness, `echo '${script}' > /root/wrapper; install /root/wrapper ${wrapper}`);
+  await expect
+    .poll(backupProblems, aMinute)
+    .toMatchObject([{ code: "backup-versions", message: /witness-1 has 2.99.0/ }]);
+  expect(await server()).not.toBe(before);
+  await sh(witness, `rm ${wrapper}`);
+  await expect.poll(backupProblems, aMinute).toEqual([]);
+});
+
+it("closes a full repository to new WAL, and opens it again", async () => {
+  const free = `$(($(stat -f -c '%a * %S - %b * %S / 20' ${repository})))`;
+  await sh(
+    witness,
+    `mv ${repository} /root/full; mkdir ${repository}; mount -t tmpfs -o size=2g full ${repository}; cp -a /root/full/. ${repository}; fallocate -l ${free} ${repository}/filler`,
+  );
+  await expect.poll(backupProblems, aMinute).toMatchObject([{ code: "backup-disk-full" }]);
+  const stored = () => sh(witness, `find ${repository}/archive -type f | wc -l`);
+  const [{ primary }, before] = [await protectedPair(), await stored()];
+  const failures = () => sql(primary, "SELECT failed_count FROM pg_stat_archiver");
+  const failed = await failures();
+  expect(await commits("while full")).toBe(true);
+  await sql(primary, "SELECT pg_switch_wal()");
+  await expect.poll(failures, patience).not.toBe(failed);
+  expect(await stored()).toBe(before);
+  await sh(witness, `rm ${repository}/filler`);
+  await expect.poll(backupProblems, patience).toEqual([]);
+  await testRestore();
+});
+
 it("restores on new machines with only the repository and its key", async () => {
   for (const node of [controller, ...nodes]) await lab({ verb: "kill", node });
   await Promise.all([
@@ -191,7 +238,7 @@ it("backs up to S3, and restores from there", async () => {
     });
     return String(document);
   });
-  await sh(witness, `mv ${repository} /root/repository`);
+  await sh(witness, `mkdir /root/repository; mv ${repository}/* /root/repository`);
   await typed("bulkhead database backup sql");
   const { at, kept, lost } = await makeMistake();
   await typed(`bulkhead database restore sql --to ${new Date(at).toISOString()} --yes`);

@@ -142,6 +142,7 @@ async function previewRestore(page: Page): Promise<void> {
   const dialog = page.getByRole("dialog");
   await page.goto(servicePath);
   await button(page, "Restore").click();
+  await expect(dialog.getByRole("list", { name: "Restorable times" })).toContainText("to now", slow);
   await dialog.getByLabel("Restore to").selectOption("latest");
   await button(dialog, "Show what will be lost").click();
   await expect(dialog.getByRole("list", { name: "Consequences" })).not.toBeEmpty(slow);

@@ -77,6 +77,7 @@ const commandsWithoutButton = [
   "audit send-to",
   "server backup",
   "database restore",
+  "database backup --stanza",
 ];
 
 function commandsInProse(text: string): string[] {

@@ -152,7 +152,6 @@ export const movedSections: Record<string, Record<string, string>> = {
     "060": "changelog#060-commit-887dac92",
     "050": "changelog#050-commit-a47b2e47",
     "050-commit-27fe8840": "changelog#050-commit-a47b2e47",
-    unreleased: "changelog#050-commit-a47b2e47",
     "030-unreleased": "changelog#030-commit-12d7d249",
   },
 };

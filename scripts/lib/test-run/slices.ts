@@ -6,7 +6,14 @@ import { releases } from "../releases.ts";
 import { runtimeNode } from "../setup.ts";
 import { filesWithLongVariants } from "./long-variants.ts";
 import type { Part } from "./part.ts";
-import { ansible, integrationPrograms, keepalived, type Programs, systemBuilder } from "./programs.ts";
+import {
+  ansible,
+  fileSystems,
+  integrationPrograms,
+  keepalived,
+  type Programs,
+  systemBuilder,
+} from "./programs.ts";
 import { runBrowser, runProjects, runSuite } from "./runners.ts";
 import { type MachineOptions, onOwnMachines, onProduct, withConsole } from "./systems.ts";
 import type { TestRun } from "./test-run.ts";
@@ -212,7 +219,7 @@ async function npmPackage(run: TestRun): Promise<void> {
 }
 
 export const slices: readonly Slice[] = [
-  variants("long-unit", "Unit and database tests at full size", { project: "unit" }),
+  variants("long-unit", "Unit and database tests at full size", { project: "unit", programs: fileSystems }),
   variants("long-simulation", "Simulations and fuzzers at full size", { project: "simulation" }),
   variants("long-exploration", "Exhaustive simulations with every setting", {
     project: "exploration",

@@ -1,9 +1,8 @@
 /** Reads a stanza's backups, timelines and WAL through pgBackRest. */
-import { execFile } from "node:child_process";
 import { extname } from "node:path";
 import { promisify } from "node:util";
 import { gunzip, zstdDecompress } from "node:zlib";
-import { errorText, fixedLanguage } from "@bulkhead/core/fleet";
+import { errorText } from "@bulkhead/core/fleet";
 import {
   type Archive,
   parseSegment,
@@ -13,9 +12,8 @@ import {
   timelineOf,
 } from "@bulkhead/core/mscs";
 import { databasesOfStanza } from "@bulkhead/core/mscs/pgbackrest";
-import { searchPath } from "@bulkhead/pacemaker";
-import { asPostgres, becomePostgres } from "../inspector/postgres/access.ts";
-import { listCommand, parseListing } from "./archive-listing.ts";
+import { asPostgres } from "../inspector/postgres/access.ts";
+import { listCommand, parseListing } from "../inspector/postgres/archive-listing.ts";
 import { askPgBackRest, asOwner, briefly, configFile, readingCommand, type Stanza } from "./programs.ts";
 
 function unreadable(words: string): Error {
@@ -142,25 +140,11 @@ export class Repository {
       const name = files.find((one) => one.startsWith(`${segment}-`)) ?? segment;
       const decode = decoders.get(extname(name));
       if (!decode) throw new Error(`Bulkhead cannot decompress ${extname(name)} files.`);
-      const command = [
-        ...becomePostgres,
-        ...readingCommand(this.#stanza),
-        "repo-get",
-        `${directory}/${name}`,
-      ];
-      const env = { PATH: searchPath.join(":"), ...fixedLanguage };
-      const { stdout } = await promisify(execFile)("setpriv", command, {
-        env,
-        encoding: "buffer",
-        maxBuffer: 2 ** 31,
-        timeout: 600_000,
-      });
-      return parseSegment(await decode(stdout));
+      const command = [...readingCommand(this.#stanza), "repo-get", `${directory}/${name}`] as const;
+      const file = await asOwner(this.#stanza.run, command, { isFile: true, timeoutMs: 600_000 });
+      return parseSegment(await decode(Buffer.from(file, "latin1")));
     } catch (error) {
-      const words = (error as { stderr?: Buffer }).stderr?.toString().trim() || errorText(error);
-      throw new Error(
-        `The WAL segment ${segment} cannot be read from the repository. ${words.slice(0, 300)}`,
-      );
+      throw new Error(`The WAL segment ${segment} cannot be read from the repository. ${errorText(error)}`);
     }
   }
 }

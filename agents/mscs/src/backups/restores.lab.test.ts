@@ -16,7 +16,7 @@ import { backupNeed, lsnOf, parseSegment, stampAcross, type TaskState } from "@b
 import { execute } from "@bulkhead/pacemaker";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { canRunBackups, Site, stanza, target } from "../testing/backup-site.ts";
-import { asOwner } from "./programs.ts";
+import { asOwner, configFile } from "./programs.ts";
 
 const done = expect.objectContaining({ state: "done" }) as TaskState;
 
@@ -101,6 +101,38 @@ describe.skipIf(!canRunBackups)("a restore", { timeout: 400_000 }, () => {
     expect(await rows()).toBe("a b c d");
   });
 
+  it("tells apart the histories around one that PostgreSQL made to a time, as in 0.6.0", async () => {
+    const early = await insert("old 1");
+    const late = await insert("old 2");
+    await insert("old 3");
+    await site.mark();
+    await site.control("stop");
+    const options = [
+      `--config=${configFile(site.node.context.paths)}`,
+      `--stanza=${stanza}`,
+      "--delta",
+      "--type=time",
+      "--target-action=promote",
+    ];
+    await asOwner(execute, [
+      "pgbackrest",
+      ...options,
+      `--target=${new Date(early).toISOString().replace("T", " ").replace("Z", "+00")}`,
+      "restore",
+    ]);
+    await site.control("start");
+    await expect.poll(() => site.sql("SELECT pg_is_in_recovery()"), { timeout: 120_000 }).toBe("f");
+    await site.sql("ALTER SYSTEM RESET ALL");
+    await sleep(1_000);
+    const quiet = Date.now();
+    await insert("old 4");
+    await restore(late);
+    expect(await rows()).toBe("a b c d old 1 old 2");
+    await restore(quiet);
+    expect(await rows()).toBe("a b c d old 1");
+    await site.sql("DELETE FROM orders WHERE name = 'old 1'");
+  });
+
   it("starts from an older backup if a file of the newest is unreadable", async () => {
     expect(await backUp()).toEqual(done);
     const [newest = ""] = globSync(join(site.directory, "backup/*/*F")).sort().reverse();
@@ -157,8 +189,8 @@ describe.skipIf(!canRunBackups)("the backups", { timeout: 400_000 }, () => {
 
   async function writeSegments(count: number): Promise<void> {
     for (let written = 0; written < count; written += 1) {
-      await site.sql("INSERT INTO filler VALUES (1); SELECT pg_switch_wal();");
-      await site.archiverAttempt();
+      await site.sql("INSERT INTO filler VALUES (1)");
+      await site.passMinute();
     }
   }
 

@@ -330,16 +330,17 @@ archive_command = 'sh ${context.paths.config}/archive-wal.sh pgbackrest --config
     await this.promote();
   }
 
-  /** Resolves once the archiver has tried again, as it would between two minutes' segments. */
-  async archiverAttempt(): Promise<void> {
-    const before = await this.sql("SELECT failed_count + archived_count FROM pg_stat_archiver");
-    const waiting = globSync(join(this.node.data, "pg_wal/archive_status/*.ready")).length;
-    // After a failure, the archiver pauses for a second. So it sees several segments at once.
-    if (waiting % 4 !== 0 || waiting === 0) return;
-    await this.#until(
-      "the archiver",
-      async () => (await this.sql("SELECT failed_count + archived_count FROM pg_stat_archiver")) !== before,
+  /** Ends a WAL segment, as a minute with a commit does. That minute would give the archiver the time to make room. */
+  async passMinute(): Promise<void> {
+    const segmentBytes = Number(
+      await this.sql("SELECT pg_size_bytes(current_setting('wal_segment_size')) FROM pg_switch_wal()"),
     );
+    await this.#until("the waiting WAL", async () => {
+      const { bavail, bsize } = statfsSync(this.node.data);
+      const files = globSync("?".repeat(24), { cwd: join(this.node.data, "pg_wal") });
+      const current = await this.sql("SELECT pg_walfile_name(pg_current_wal_insert_lsn())");
+      return (bavail * bsize) / segmentBytes + files.filter((name) => name > current).length >= 2;
+    });
   }
 
   /** Shrinks the disk of a directory until that many MB are free. Null gives it its usual size. */

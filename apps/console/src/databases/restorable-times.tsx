@@ -1,5 +1,6 @@
 /** The times that a database's backups can restore. */
-import { rangesText, type TimeRange } from "@bulkhead/core/mscs";
+import { rangesText } from "@bulkhead/core/format";
+import type { TimeRange } from "@bulkhead/core/mscs";
 import type { ReactNode } from "react";
 
 const localTime = (at: number): string =>

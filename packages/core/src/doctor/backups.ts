@@ -28,7 +28,7 @@ const problems: Partial<Record<BackupState["state"], [ProblemCode, string]>> = {
 /** `otherStanza` has newer backups than the database's own. */
 export function foreignFix(id: string, otherStanza: string | null): string {
   const choose = (stanza: string): string =>
-    `bulkhead database backup ${shellWord(id)} --stanza ${shellWord(stanza)}`;
+    `bulkhead database backup --stanza ${shellWord(stanza)} ${shellWord(id)}`;
   const back = otherStanza === null ? "use" : `run ${choose(otherStanza)}, and then use`;
   return `To get that database back, ${back} bulkhead database restore. To back up this one instead, run ${choose("NAME")} with a new name.`;
 }

@@ -86,6 +86,20 @@ export function utcSecond(at: number): string {
   return `${new Date(at).toISOString().slice(0, 19).replace("T", " ")} UTC`;
 }
 
+/** Ranges of time, in whole seconds that lie within them. A null end is the present. */
+export function rangesText(
+  ranges: readonly { from: number; to: number | null }[],
+  timeText: (at: number) => string,
+): string[] {
+  return ranges.flatMap(({ from, to }) => {
+    const [first, last] = [
+      Math.ceil(from / 1_000) * 1_000,
+      to === null ? null : Math.floor(to / 1_000) * 1_000,
+    ];
+    return first > (last ?? first) ? [] : `${timeText(first)} to ${last === null ? "now" : timeText(last)}`;
+  });
+}
+
 /** First eight characters of a hash. */
 export function shortHash(hash: string): string {
   return hash.slice(0, 8);

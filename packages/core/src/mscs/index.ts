@@ -12,7 +12,6 @@ export * from "./backups/archive.ts";
 export { scheduleOf } from "./backups/fields.ts";
 export * from "./backups/managed.ts";
 export type * from "./backups/messages.ts";
-export * from "./backups/ranges-text.ts";
 export * from "./backups/record.ts";
 export type * from "./backups/report.ts";
 export * from "./backups/restorable.ts";

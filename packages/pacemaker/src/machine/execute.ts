@@ -22,6 +22,8 @@ export interface ExecuteOptions {
   timeoutMs?: number;
   /** For tools that print times without a zone. Defaults to the machine's time zone. */
   timeZone?: "UTC";
+  /** The output is a file, of any size. Each character of `stdout` is one of its bytes. */
+  isFile?: boolean;
   /** Interrupts the process with SIGINT, and still waits for it to exit. */
   signal?: AbortSignal;
 }
@@ -67,7 +69,7 @@ const start: Execute = (command, args, options = {}) =>
       timeout: options.timeoutMs ?? 15_000,
       killSignal: "SIGKILL",
     });
-    const stdout = collect(child.stdout);
+    const stdout = collect(child.stdout, options.isFile);
     const stderr = collect(child.stderr);
     child.on("error", (error: NodeJS.ErrnoException) =>
       reject(error.code === "ENOENT" ? new MissingToolError(command) : error),
@@ -115,12 +117,12 @@ function errorLines({ stdout, stderr }: { stdout: string; stderr: string }): str
   return (stderr.trim() || stdout.trim()).split("\n").slice(-3);
 }
 
-function collect(stream: NodeJS.ReadableStream): () => string {
+function collect(stream: NodeJS.ReadableStream, isFile = false): () => string {
   const chunks: Buffer[] = [];
   let size = 0;
   stream.on("data", (chunk: Buffer) => {
     size += chunk.length;
-    if (size <= outputLimitBytes) chunks.push(chunk);
+    if (isFile || size <= outputLimitBytes) chunks.push(chunk);
   });
-  return () => Buffer.concat(chunks).toString("utf8");
+  return () => Buffer.concat(chunks).toString(isFile ? "latin1" : "utf8");
 }

@@ -13,9 +13,9 @@ import {
 import { isUpgradeOfStanza, lastBackupIn } from "@bulkhead/core/mscs/pgbackrest";
 import { type Execute, execute } from "@bulkhead/pacemaker";
 import type { CommandResult } from "@bulkhead/protocol";
-import { listCommand, parseListing } from "../../backups/archive-listing.ts";
 import { unsandboxed } from "../../outside-sandbox.ts";
 import { asPostgres } from "./access.ts";
+import { listCommand, parseListing } from "./archive-listing.ts";
 import { readBackupTime } from "./backup-time.ts";
 import { layoutsOf } from "./layout.ts";
 import { query } from "./queries.ts";

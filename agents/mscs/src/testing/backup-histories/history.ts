@@ -146,8 +146,7 @@ class History {
     if (kind === "without room") await site.leaveRoom(site.node.data, 48);
     for (let count = kind === "without room" ? 20 : 3; count > 0; count -= 1) {
       await this.#app.insert();
-      await site.sql("SELECT pg_switch_wal()");
-      await site.archiverAttempt();
+      await site.passMinute();
     }
     if (kind === "with a lost primary") await site.takeOver("immediate", { losesWal: true });
     await site.leaveRoom(site.node.data, null);

@@ -2,8 +2,7 @@
 
 import type { DatabaseServer } from "@bulkhead/api";
 import { shellWord } from "@bulkhead/core/fleet";
-import { bytes, count, duration, percent, rate, shortHash } from "@bulkhead/core/format";
-import { rangesText } from "@bulkhead/core/mscs";
+import { bytes, count, duration, percent, rangesText, rate, shortHash } from "@bulkhead/core/format";
 import { ago, table, timeText } from "../../output.ts";
 import { type Database, idOf } from "./find.ts";
 

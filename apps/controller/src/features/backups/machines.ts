@@ -1,7 +1,7 @@
 /** Asks the three machines of a repository for their version of pgBackRest, their room and their last backup. */
 import { exactRestores } from "@bulkhead/core/fields";
 import type { BackupStatus } from "@bulkhead/core/mscs";
-import { type AskSources, askDatabase } from "../databases/ask.ts";
+import { type AskSources, askDatabase } from "../nodes/ask-database.ts";
 
 export type MachineStatus = BackupStatus & { node: string };
 

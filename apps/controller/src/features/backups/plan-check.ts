@@ -4,7 +4,7 @@ import { backupSetupFindings, groupPolicyOf, scheduleOf } from "@bulkhead/core/m
 import { type Plan, repositoriesIn } from "@bulkhead/core/plan";
 import { serviceId } from "@bulkhead/core/services";
 import { mscsPairs } from "../../base/plan-clusters.ts";
-import { type AskSources, askDatabase } from "../databases/ask.ts";
+import { type AskSources, askDatabase } from "../nodes/ask-database.ts";
 import { isWatchable } from "./machines.ts";
 
 const placeOf = ({ cluster, group, machine, directory, s3 }: Repository): unknown[] => [

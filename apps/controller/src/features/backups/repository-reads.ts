@@ -1,6 +1,6 @@
 /** Asks what a repository of Bulkhead's own backups can restore. */
 import { type MscsGroup, newerStanza, stanzaOf, type TimeRange } from "@bulkhead/core/mscs";
-import { type AskSources, askDatabase } from "../databases/ask.ts";
+import { type AskSources, askDatabase } from "../nodes/ask-database.ts";
 import { isWatchable } from "./machines.ts";
 
 interface Subject {

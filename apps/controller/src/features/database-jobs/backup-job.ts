@@ -5,7 +5,6 @@ import { type BackupOutcome, type Mark, stanzaOf, withBackupOutcome } from "@bul
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import { isWatchable } from "../backups/machines.ts";
 import { repositoryIdOf } from "../backups/records.ts";
-import { askDatabase } from "../databases/ask.ts";
 import {
   type Conclusion,
   type FinalState,
@@ -14,6 +13,7 @@ import {
   type JobKind,
   type StepStatus,
 } from "../jobs/job-kind.ts";
+import { askDatabase } from "../nodes/ask-database.ts";
 import { conclusion, haltOf } from "./conclusions.ts";
 import { type Database, findDatabase, observe, type Sources } from "./database.ts";
 import { ask, interruptibly, type Progress, type Step, StepRunner, unanswered } from "./step-runner.ts";

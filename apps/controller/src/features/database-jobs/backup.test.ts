@@ -191,7 +191,7 @@ it.each(["none", "foreign"] as const)(
     const rig = await open();
     Object.assign(rig.pair, { repository: result, stanzas: [{ name: "moved", lastBackupAt: 5 }] });
     await rig.pass(15);
-    const advice = "bulkhead database backup data/sql --stanza moved";
+    const advice = "bulkhead database backup --stanza moved data/sql";
     expect([rig.stored("backup"), rig.backups.problems?.()]).toMatchObject([
       [],
       [{ fix: expect.stringContaining(advice) as string }],

@@ -1,7 +1,7 @@
 /** Judges a cutover by what both nodes see of the source, and promotes the chosen node. */
 import { defineMessages, render, verbatim } from "@bulkhead/core/fleet";
 import { type Follower, followersOf, judgeCutover } from "@bulkhead/core/mscs";
-import { askDatabase } from "../databases/ask.ts";
+import { askDatabase } from "../nodes/ask-database.ts";
 import { type Database, observe, type Sources } from "./database.ts";
 import { notReporting, untilServing } from "./pair-steps.ts";
 import { ask, interruptibly, type Progress, type Step } from "./step-runner.ts";

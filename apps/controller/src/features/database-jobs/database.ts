@@ -16,8 +16,8 @@ import { mergedView, nodeReports } from "../../base/reports/pair-reports.ts";
 import type { BackupsFeature } from "../backups/feature.ts";
 import type { CommandsFeature } from "../commands/feature.ts";
 import { resolveNames } from "../commands/mscs/resolve-names.ts";
-import type { AskSources } from "../databases/ask.ts";
 import type { JobRunner } from "../jobs/job-runner.ts";
+import type { AskSources } from "../nodes/ask-database.ts";
 import type { SnapshotBuilder } from "../status/snapshot.ts";
 
 export interface Sources extends AskSources, Pick<Base, "db" | "clock" | "feed" | "failures"> {

@@ -2,7 +2,6 @@
 import { defineMessages, type Message, paragraph } from "@bulkhead/core/fleet";
 import { newBackupRecord } from "@bulkhead/core/mscs";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
-import { askDatabase } from "../databases/ask.ts";
 import {
   type CancelRefusal,
   type Conclusion,
@@ -12,6 +11,7 @@ import {
   type JobKind,
   type StepStatus,
 } from "../jobs/job-kind.ts";
+import { askDatabase } from "../nodes/ask-database.ts";
 import { conclusion, replacementResult } from "./conclusions.ts";
 import { promote } from "./cutover.ts";
 import { type Database, findDatabase, observe, type Sources } from "./database.ts";

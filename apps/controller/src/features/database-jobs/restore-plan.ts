@@ -4,7 +4,7 @@ import { defineMessages, formatList, type Message, render } from "@bulkhead/core
 import { plural, utcSecond } from "@bulkhead/core/format";
 import { type DatabaseAnswer, followersOf, type RestoreRequest } from "@bulkhead/core/mscs";
 import { isWatchable } from "../backups/machines.ts";
-import { askDatabase } from "../databases/ask.ts";
+import { askDatabase } from "../nodes/ask-database.ts";
 import { type Database, observe, type Sources } from "./database.ts";
 import { checkPair, type Objection, objection } from "./refusals.ts";
 

@@ -3,8 +3,8 @@ import { defineMessages, type Message, paragraph, verbatim } from "@bulkhead/cor
 import { duration } from "@bulkhead/core/format";
 import type { DatabaseRequest } from "@bulkhead/core/mscs";
 import type { JobStepRow } from "@bulkhead/db";
-import { type Asked, askDatabase } from "../databases/ask.ts";
 import { ignoreCancel, type Job, type StepResult, type StepStatus } from "../jobs/job-kind.ts";
+import { type Asked, askDatabase } from "../nodes/ask-database.ts";
 import { type Database, findDatabase, type Sources } from "./database.ts";
 import { type Action, dataOf, inputOf, type StepData } from "./stored-job.ts";
 

@@ -2,7 +2,7 @@
 import { verbatim } from "@bulkhead/core/fleet";
 import type { DatabaseTask } from "@bulkhead/core/mscs";
 import type { JobStepRow } from "@bulkhead/db";
-import { askDatabase } from "../databases/ask.ts";
+import { askDatabase } from "../nodes/ask-database.ts";
 import type { Sources } from "./database.ts";
 import { ask, type Progress, type Step, unanswered } from "./step-runner.ts";
 import { dataOf } from "./stored-job.ts";

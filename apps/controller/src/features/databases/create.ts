@@ -7,7 +7,7 @@ import { connectionUri } from "@bulkhead/core/mscs";
 import { secretMasker } from "@bulkhead/core/secrets";
 import { eventBy, refusalDetail } from "../../base/audit-events.ts";
 import { refuse } from "../jobs/job-events.ts";
-import { askDatabase } from "./ask.ts";
+import { askDatabase } from "../nodes/ask-database.ts";
 import { type Database, objectsOf, stateOf, targetOf } from "./catalog.ts";
 import { say } from "./messages.ts";
 import type { Sources } from "./sources.ts";

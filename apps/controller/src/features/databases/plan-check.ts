@@ -4,7 +4,7 @@ import { type DeclaredChange, declaredChanges, type MscsPolicy } from "@bulkhead
 import { type Plan, withoutEmptyGroups } from "@bulkhead/core/plan";
 import { secretMasker } from "@bulkhead/core/secrets";
 import { mscsPairs } from "../../base/plan-clusters.ts";
-import { askDatabase } from "./ask.ts";
+import { askDatabase } from "../nodes/ask-database.ts";
 import { databaseIn, objectsOf, stateOf, targetOf } from "./catalog.ts";
 import { say } from "./messages.ts";
 import type { Sources } from "./sources.ts";

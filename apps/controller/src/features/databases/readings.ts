@@ -1,7 +1,7 @@
 /** Reads the status of each database's servers, and keeps the latest. */
 import { type DatabaseReading, type DatabaseStatus, transactionRate } from "@bulkhead/core/mscs";
 import type { Clock } from "@bulkhead/runtime";
-import { type AskSources, askDatabase } from "./ask.ts";
+import { type AskSources, askDatabase } from "../nodes/ask-database.ts";
 import { type Database, targetOf } from "./catalog.ts";
 
 export interface ServerReading {

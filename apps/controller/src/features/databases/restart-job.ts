@@ -17,7 +17,7 @@ import {
   type StepStatus,
 } from "../jobs/job-kind.ts";
 import { jobMessage } from "../jobs/messages.ts";
-import { isAgentTooOld } from "./ask.ts";
+import { isAgentTooOld } from "../nodes/ask-database.ts";
 import { type Database, deployedDatabases, objectsOf, stateOf } from "./catalog.ts";
 import { say } from "./messages.ts";
 import { moveRefusal, RollingRestart } from "./rolling-restart.ts";

@@ -15,7 +15,7 @@ import { controllerActor } from "../deployments/apply.ts";
 import type { DatabaseOutcome, DatabaseWork } from "../deployments/lane-databases.ts";
 import type { RestartProgress } from "../deployments/rollout-job.ts";
 import { jobLabel } from "../jobs/job-kind.ts";
-import { askDatabase } from "./ask.ts";
+import { askDatabase } from "../nodes/ask-database.ts";
 import { type Database, stateOf, targetOf } from "./catalog.ts";
 import { say } from "./messages.ts";
 import type { Sources } from "./sources.ts";

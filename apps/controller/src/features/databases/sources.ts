@@ -3,9 +3,9 @@ import type { Services } from "@bulkhead/api";
 import type { PairOperation } from "@bulkhead/core/mscs";
 import type { Base } from "../../base/feature.ts";
 import type { JobRunner } from "../jobs/job-runner.ts";
+import type { AskSources } from "../nodes/ask-database.ts";
 import type { NamedSecrets } from "../secrets/named-secrets.ts";
 import type { ServiceVerifier } from "../services/feature.ts";
-import type { AskSources } from "./ask.ts";
 import type { Readings } from "./readings.ts";
 
 export interface Sources extends AskSources, Pick<Base, "db" | "clock" | "log"> {

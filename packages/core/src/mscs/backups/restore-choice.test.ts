@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { render } from "../../fleet/index.ts";
+import { rangesText } from "../../format/format.ts";
 import { type Archive, leadsTo, type Reading, type StoredBackup } from "./archive.ts";
-import { rangesText } from "./ranges-text.ts";
 import { rangesOf, spansOf } from "./restorable.ts";
 import { chooseRestore, findEnd, targetOf } from "./restore-choice.ts";
 import { lineageOf, lsnOf, segmentName, shutdownNote } from "./timelines.ts";

@@ -1,8 +1,7 @@
 /** Decides where a restore starts, and at which WAL record it stops. */
 import { defineMessages, type Message } from "../../fleet/index.ts";
-import { utcSecond } from "../../format/format.ts";
+import { rangesText, utcSecond } from "../../format/format.ts";
 import { type Archive, isArchived, isExact, type Reading, type StoredBackup, stampsIn } from "./archive.ts";
-import { rangesText } from "./ranges-text.ts";
 import { rangesOf, type Span, spansOf, type TimeRange, usableFrom } from "./restorable.ts";
 import { positionOf, segmentIn, segmentName, segmentNumber, timelineOf } from "./timelines.ts";
 import type { Stamp } from "./wal-segment.ts";

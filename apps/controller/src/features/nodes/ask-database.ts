@@ -10,7 +10,7 @@ import {
   sealSecrets,
 } from "@bulkhead/protocol";
 import type { Base } from "../../base/feature.ts";
-import type { NodesFeature } from "../nodes/feature.ts";
+import type { NodesFeature } from "./feature.ts";
 
 export interface AskSources extends Pick<Base, "live" | "fleetCache"> {
   hub: Pick<NodesFeature["hub"], "command" | "isOnline">;
