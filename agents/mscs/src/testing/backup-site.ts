@@ -124,6 +124,9 @@ export class Machine {
       "-c",
       `${mounts.join(" ")} exec "$@"`,
       "sh",
+      // Unlike the bundle, the source takes a second to load.
+      "env",
+      `NODE_COMPILE_CACHE=${join(tmpdir(), "node-compile-cache")}`,
       ...args.slice(args.indexOf("--") + 1),
     ];
     this.started.push([...args]);
