@@ -21,7 +21,7 @@ const integration = [
   "agents/node/src/inspect/visit.test.ts",
   "agents/mscs/src/{clients/client-mirror,inspector/facts/node-facts}.test.ts",
   "agents/mscs/src/ocf-!(replicated-rules).test.ts",
-  "agents/mscs/src/{operations/operations,inspector/postgres/collector}.test.ts",
+  "agents/mscs/src/{databases/move-in/move-in,operations/operations,inspector/postgres/collector}.test.ts",
   "agents/node/src/{bundle,install}.test.ts",
   "agents/node/src/commands/{await-drained,local-commands}.test.ts",
   "packages/db/src/connection/psql.test.ts",

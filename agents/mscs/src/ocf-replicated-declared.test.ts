@@ -79,12 +79,22 @@ describe.skipIf(!canRunNodes)("what the fleet file declares", { timeout: 300_000
     expect(await both((node) => node.score())).toEqual(["", ""]);
   });
 
-  it("copies the source without its settings, and follows it", async () => {
+  it("copies no source to which it could not log in afterward", async () => {
+    await sql(nodes.outside, "CREATE ROLE store SUPERUSER LOGIN; ALTER ROLE postgres NOLOGIN");
     await both((node) => run(node, "echo '*:*:*:*:secret' >pgpass"));
+    const refusal = expect.stringMatching(/^interrupted .*no superuser postgres/);
+    await afterChecks(followers).toEqual([refusal, refusal]);
+  });
+
+  it("copies the source without its settings, and follows it", async () => {
+    await run(nodes.outside, "psql -Xq -U store postgres -c 'ALTER ROLE postgres LOGIN'");
     await afterChecks(followers).toEqual(["streaming", "streaming"]);
     await sql(nodes.outside, "INSERT INTO orders VALUES (2)");
     await afterChecks(rows).toEqual(["1 2", "1 2"]);
     expect(await shown("work_mem")).toEqual(["4MB", "4MB"]);
+    await both((node) =>
+      run(node, "grep -q 7MB data/postgresql.auto.conf.source; test -s data/postgresql.conf.source"),
+    );
     const slots = "SELECT count(*), bool_and(temporary) FROM pg_replication_slots";
     await afterChecks(() => sql(nodes.outside, slots)).toBe("2|t");
   });

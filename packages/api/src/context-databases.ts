@@ -93,6 +93,15 @@ export interface RestorePlan {
   consequences: string[];
 }
 
+/** What would differ from the source after a cutover. It is refused until there is nothing to declare, and no finding is an error. */
+export interface CutoverPlan {
+  findings: { isError: boolean; message: string; fix: string }[];
+  /** The settings to add to the declared ones. */
+  settings: Record<string, string>;
+  /** The clients to declare instead of the current ones. Null if those can stay. */
+  clients: string[] | null;
+}
+
 type Outcome<T> = Promise<T | { refusals: Refusal[] } | Missing>;
 type StartedJob = Outcome<{ id: string }>;
 
@@ -113,6 +122,8 @@ export interface DatabaseJobsContext {
   backUp(actor: Actor, request: DatabaseTarget & { testOnly: boolean }): StartedJob;
   planRestore(request: DatabaseTarget & RestoreRequest): Outcome<RestorePlan>;
   restore(actor: Actor, request: DatabaseTarget & RestoreRequest & { confirm: string }): StartedJob;
+  planFollow(target: DatabaseTarget): Outcome<null>;
+  planCutover(target: DatabaseTarget): Outcome<CutoverPlan>;
   follow(actor: Actor, target: DatabaseTarget): StartedJob;
   cutOver(actor: Actor, request: DatabaseTarget & { isSourceLost: boolean }): StartedJob;
 }

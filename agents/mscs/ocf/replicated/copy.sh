@@ -87,10 +87,12 @@ copy() {
 copy_source() {
   name_copy
   ask_primary "SELECT current_setting('server_version_num')::int / 10000, (SELECT count(*) FROM pg_tablespace WHERE spcname !~ '^pg_'),
+    EXISTS (SELECT FROM pg_roles WHERE rolname = '$OCF_RESKEY_user' AND rolsuper AND rolcanlogin),
     (sum(pg_database_size(oid)) / 1048576)::bigint FROM pg_database WHERE has_database_privilege(oid, 'CONNECT')" ||
     give_up "$me cannot query the source: $(words). Its user must be able to log in to the database postgres."
   case "$said" in
-    "$major 0 "*) ;;
+    "$major 0 t "*) ;;
+    "$major 0 "*) give_up "$me could not log in to a copy of the source, which has no superuser $OCF_RESKEY_user that can log in. On the source, run CREATE ROLE or ALTER ROLE $OCF_RESKEY_user SUPERUSER LOGIN." ;;
     "$major "*) give_up "The source has tablespaces, which $me cannot copy. Move their tables to the default tablespace, and drop them." ;;
     *) give_up "$me has PostgreSQL $major, but the source has ${said%% *}. Install that version on both nodes." ;;
   esac
@@ -105,10 +107,11 @@ copy_source() {
   install_copy "the source"
 }
 
-# The source's settings name its own files, and its own WAL archive.
+# The source's settings name its own files, and its own WAL archive. The node's agent reads them for the cutover.
 keep_own_settings() {
   local file previous
-  as_user rm -f "$fresh"/bulkhead.* || return
+  as_user rm -f "$fresh"/bulkhead.* "$fresh"/postgresql*.conf.source || return
+  [ ! -e "$fresh/postgresql.conf" ] || as_user cp "$fresh/postgresql.conf" "$fresh/postgresql.conf.source" || return
   [ ! -e "$fresh/postgresql.auto.conf" ] || as_user mv "$fresh/postgresql.auto.conf" "$fresh/postgresql.auto.conf.source" || return
   as_user touch "$fresh/postgresql.auto.conf" || return
   for previous in "$data".old-* "$data"; do

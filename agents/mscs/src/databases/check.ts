@@ -1,9 +1,9 @@
 /** Answers the planner: would this node's PostgreSQL work with a planned policy? It changes nothing. */
 import { errorText } from "@bulkhead/core/fleet";
-import { type DatabaseFinding, hasDeclarations } from "@bulkhead/core/mscs";
+import { type DatabaseFinding, hasDeclarations, type Source } from "@bulkhead/core/mscs";
 import { statusFindings, trialFindings, warning } from "./check-settings.ts";
-import { sourceFindings } from "./check-source.ts";
 import { lockoutFindings } from "./clients.ts";
+import { sourceFindings } from "./move-in/check-source.ts";
 import { tryOnScratchServer } from "./scratch-server.ts";
 import type { StatusReader } from "./status.ts";
 import { locate, type Machine, type Target } from "./target.ts";
@@ -40,11 +40,20 @@ async function installationFindings(
   const findings = await trialFindings(machine.node, planned, trial);
   const { follow } = planned.resource;
   if (!follow || password === null) return findings;
-  const icu = trial.outcome === "started" ? trial.facts.icu : undefined;
-  return [
-    ...findings,
-    ...(await sourceFindings(machine, { source: { ...follow, password }, location, icu })),
-  ];
+  const source = { ...follow, password };
+  return [...findings, ...(await sourceFindings(machine, { target: planned, source, location, trial }))];
+}
+
+/** Unlike a plan's check, this rejects if a part of it cannot run, because data is set aside next. */
+export async function checkForCopying(
+  machine: Machine,
+  target: Target,
+  source: Source,
+): Promise<DatabaseFinding[]> {
+  const location = await locate(machine, target);
+  const trial = await tryOnScratchServer(machine, target, location);
+  if (trial.outcome !== "started") throw new Error(`A temporary server does not start: ${trial.cause}.`);
+  return await sourceFindings(machine, { target, source, location, trial });
 }
 
 async function serverFindings(

@@ -2,12 +2,12 @@
 import { networkInterfaces } from "node:os";
 import { canonicalAddress, parseCidr } from "@bulkhead/core/fleet";
 import { plural } from "@bulkhead/core/format";
-import { type Client, type DatabaseFinding, type Lockout, lockoutOf } from "@bulkhead/core/mscs";
+import { type Client, type DatabaseFinding, explainLockout, lockoutOf } from "@bulkhead/core/mscs";
 import type { Layout } from "../inspector/postgres/queries.ts";
 import { literal, queryLocally } from "./sql.ts";
 import type { Machine, Target } from "./target.ts";
 
-export type Session = Omit<Client, "password">;
+export type Session = Omit<Client, "password"> & { address: string };
 
 const clientsMax = 1000;
 const memoryMs = 7 * 86_400_000;
@@ -55,29 +55,6 @@ const loginsSql = (users: readonly string[]): string => `SELECT json_build_objec
     FROM pg_authid WHERE rolcanlogin
       AND (rolname IN (SELECT usename FROM pg_stat_activity) OR rolname = ANY (ARRAY[${users.map(literal).join()}]::name[]))))`;
 
-function explain(lockout: Lockout, { user, database, address }: Client): { cause: string; fix: string } {
-  const line = `host ${database} ${user} ${address}/${address.includes(":") ? 128 : 32}`;
-  switch (lockout) {
-    case "no-line":
-      return {
-        cause: "no line of clients admits it",
-        fix: `Add the line "${line} scram-sha-256". To lock it out on purpose, add "${line} reject".`,
-      };
-    case "no-certificate":
-      return {
-        cause: "it has no client certificate",
-        fix: "Give it a certificate first, or use scram-sha-256.",
-      };
-    case "no-password":
-      return { cause: "the user has no password", fix: "Set its password first, with \\password in psql." };
-    case "md5-password":
-      return {
-        cause: "its password is stored as MD5",
-        fix: "Set its password again with password_encryption = scram-sha-256, or use the method md5.",
-      };
-  }
-}
-
 /** A client that is connected now is an error. One that was seen earlier is a warning. */
 export async function lockoutFindings(
   machine: Machine,
@@ -99,7 +76,7 @@ export async function lockoutFindings(
     const lockout = lockoutOf(planned.clients, client, own);
     // A session can outlive the line that admitted it. Undoing that change must stay possible.
     if (lockout === null || lockoutOf(applied.clients, client, own) !== null) return [];
-    const { cause, fix } = explain(lockout, client);
+    const { cause, fix } = explainLockout(lockout, client);
     const isError = connected.has(keyOf(session));
     const message = `${client.user} ${isError ? "is" : "was recently"} connected to ${client.database} from ${client.address}, and could not log in again: ${cause}.`;
     return [{ isError, message, fix }];

@@ -58,7 +58,7 @@ export async function createUser(
   const run = (sql: string): Promise<Execution> =>
     runLocally(machine.run, layout, { sql, options, timeoutMs: 25_000 });
   const user = identifier(name);
-  const rights = isForReplication ? "LOGIN REPLICATION" : "LOGIN";
+  const rights = isForReplication ? "LOGIN REPLICATION IN ROLE pg_monitor" : "LOGIN";
   const role = await run(`CREATE ROLE ${user} ${rights} PASSWORD ${literal(scramVerifier(password))}`);
   if (role.code !== 0) throw new Error(`Cannot create the user ${name}: ${errorOf(role)}.`);
   const database = isForReplication ? null : await run(`CREATE DATABASE ${user} OWNER ${user}`);

@@ -77,7 +77,8 @@ export async function removeUnusedPasswords(
   const entries = await readdir(directory, { withFileTypes: true }).catch(() => []);
   for (const entry of entries)
     if (entry.isDirectory() && !targets.some(({ id }) => id === entry.name))
-      await rm(join(directory, entry.name, "pgpass"), { force: true });
+      for (const name of ["pgpass", "source.json"])
+        await rm(join(directory, entry.name, name), { force: true });
 }
 
 /** The file belongs to postgres before it gets its name, so the server never finds it unreadable. */

@@ -30,9 +30,10 @@ describe.skipIf(!canRunPostgres)("a follower", () => {
       willReindex: false,
     };
     await node.createServer("source", port, "wal_retrieve_retry_interval = 100ms\nwal_keep_size = 200MB");
-    await onSource(`CREATE ROLE mover LOGIN PASSWORD $$${password}$$`);
+    await onSource(`CREATE ROLE mover LOGIN IN ROLE pg_monitor PASSWORD $$${password}$$`);
   });
   afterAll(async () => {
+    await node.apply({});
     await node.sh("for name in data source; do pg_ctl -D $name -m immediate stop || :; done");
     rmSync(node.home, { recursive: true, force: true });
   });

@@ -5,9 +5,11 @@ import { resolveSecrets } from "@bulkhead/core/secrets";
 import { parseDatabaseRequest } from "@bulkhead/protocol";
 import { type AppliedPolicy, createSerialQueue, type DatabaseModule } from "@bulkhead/runtime";
 import type { BackupRequest } from "../backups/index.ts";
-import { checkPlanned } from "./check.ts";
+import { checkForCopying, checkPlanned } from "./check.ts";
 import { createUser } from "./create.ts";
 import { removeUnusedPasswords, writeDeclaredFiles } from "./declared-files.ts";
+import { checkOwnCopy } from "./move-in/check-copy.ts";
+import { SourceWatch } from "./move-in/source-watch.ts";
 import { Requests } from "./requests.ts";
 import { readServerLog } from "./server-log.ts";
 import { readSessionState } from "./session-state.ts";
@@ -27,6 +29,7 @@ const resolvedPair = ({ policy, secrets }: AppliedPolicy): MscsPolicy | null =>
 
 export function createDatabaseModule(machine: Machine, backups: Backups): DatabaseModule {
   const requests = new Requests(machine);
+  const watch = new SourceWatch(machine);
   const readers = new Map<string, StatusReader>();
   /** Each check starts a server, so only one runs at a time. */
   const checks = createSerialQueue();
@@ -67,6 +70,15 @@ export function createDatabaseModule(machine: Machine, backups: Backups): Databa
       }
       case "check":
         return check(applied, request, password);
+      case "compare": {
+        // The declared settings keep their references to secrets, as in a plan.
+        const target = requireTarget(machine.node, pairOf(applied.policy), request);
+        if (request.before === "cutover") return checkOwnCopy(machine, target, watch);
+        const { follow } = targetOf(request).resource;
+        if (!follow) throw new Error(`${target.group.name} follows no source.`);
+        const findings = await checks.run(() => checkForCopying(machine, target, follow));
+        return { findings, settings: {}, clients: null };
+      }
       case "restartReplica":
         return requests.restartReplica(targetOf(request)).then(() => ({}));
       case "cutOver":
@@ -91,6 +103,7 @@ export function createDatabaseModule(machine: Machine, backups: Backups): Databa
       await removeUnusedPasswords(machine, targets);
       for (const target of targets)
         if (await writeDeclaredFiles(machine, target)) await requests.announceFiles(target);
+      await watch.watch(targets);
     },
 
     async answer(applied, args) {

@@ -3,6 +3,8 @@ import { hbaLines } from "@bulkhead/core/mscs";
 import { asPostgres } from "../inspector/postgres/access.ts";
 import { psqlCommand } from "../inspector/postgres/queries.ts";
 import { quoted, settingLines } from "./declared-files.ts";
+import { type Software, softwareSql } from "./move-in/installation.ts";
+import { type SettingRow, settingsSql } from "./move-in/server-settings.ts";
 import type { Location, Machine, Target } from "./target.ts";
 
 export interface ScratchFacts {
@@ -13,8 +15,8 @@ export interface ScratchFacts {
   /** `line` counts from 1 in the declared clients. */
   invalidClients: { line: number; error: string }[];
   sharedBytes: number;
-  /** The version of ICU's root collation. Null without ICU. */
-  icu: string | null;
+  settings: SettingRow[];
+  software: Software;
 }
 
 export type Trial =
@@ -42,9 +44,6 @@ const isolation = [
   "cluster_name=bulkhead-check",
 ];
 
-export const icuSql =
-  "(SELECT pg_collation_actual_version(oid) FROM pg_collation WHERE collname = 'und-x-icu' LIMIT 1)";
-
 // The view shows an error for every setting that the command line overrides. The start has validated those.
 const factsSql = `SELECT jsonb_build_object(
   'values', (SELECT json_object_agg(name, setting) FROM pg_settings
@@ -53,7 +52,8 @@ const factsSql = `SELECT jsonb_build_object(
     AND name NOT IN (SELECT name FROM pg_settings WHERE source IN ('command line', 'override'))),
   'invalidClients', ARRAY(SELECT json_build_object('line', line_number - 1, 'error', error) FROM pg_hba_file_rules WHERE error IS NOT NULL),
   'sharedBytes', (SELECT sum(allocated_size) FROM pg_shmem_allocations),
-  'icu', ${icuSql})`;
+  'settings', (${settingsSql}),
+  'software', ${softwareSql})`;
 
 const rejectedExit = 10;
 

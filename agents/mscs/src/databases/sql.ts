@@ -7,15 +7,26 @@ export const literal = (text: string): string => `E'${text.replaceAll(/['\\]/g, 
 
 export const identifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;
 
+interface Script {
+  sql: string;
+  database?: string;
+  options?: string[];
+  timeoutMs?: number;
+  /** Without the agent's usual session settings, such as a safe search_path. */
+  hasServerSettings?: boolean;
+}
+
 /** The script ends at its first error. The output of earlier statements is still returned. */
 export function runLocally(
   run: Execute,
   server: Server,
-  { sql, options = [], timeoutMs = 6000 }: { sql: string; options?: string[]; timeoutMs?: number },
+  { sql, database = "postgres", options = [], timeoutMs = 6000, hasServerSettings = false }: Script,
 ): Promise<Execution> {
   const words = [
     "PGCLIENTENCODING=UTF8",
-    ...psqlCommand(server, "postgres", options),
+    ...psqlCommand(server, database, options).filter(
+      (word) => !hasServerSettings || !word.startsWith("PGOPTIONS="),
+    ),
     "--set=ON_ERROR_STOP=1",
   ];
   return asPostgres(run)("env", words, { stdin: sql, timeoutMs });

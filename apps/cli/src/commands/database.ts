@@ -83,17 +83,23 @@ function addMoveIn(verb: AddVerb, session: Session): void {
     .option("--user <name>", "a role with REPLICATION; its password is read from a prompt or stdin")
     .option("--tls-ca-file <path>", "require TLS, verified by this CA certificate on both nodes")
     .option("--will-reindex", "accept another collation version; you must run REINDEX after the cutover")
+    .option("--leave-behind <what...>", "do without unlogged:DATABASE, slot:NAME, setting:NAME or role:NAME")
     .option("--yes", skipQuestion, false)
     .action(async (service: string, options: FollowOptions) => {
       const { follow } = await import("./database/follow.ts");
       await follow(session, service, options);
     });
   verb("cutover", "stop following and take writes, once the source has stopped and all its WAL has arrived")
+    .option("--prepare", "only carry over the source's settings, and show what else would differ", false)
     .option("--source-lost", "cut over without that proof; commits that have not arrived are lost", false)
     .option("--yes", skipQuestion, false)
-    .action(async (service: string, { sourceLost, yes }: { sourceLost: boolean; yes: boolean }) =>
-      cutOver(session, await findDatabase(session, service), { isSourceLost: sourceLost, yes }),
-    );
+    .action(async (service: string, options: { prepare: boolean; sourceLost: boolean; yes: boolean }) => {
+      const { prepare, sourceLost, yes } = options;
+      const database = await findDatabase(session, service);
+      if (!prepare) return await cutOver(session, database, { isSourceLost: sourceLost, yes });
+      const { prepareCutover } = await import("./database/carry-over.ts");
+      await prepareCutover(session, database, yes);
+    });
 }
 
 const pointExamples = '"2026-12-15 14:30:05" or 20m (ago), or latest for the end of the archive';

@@ -10,6 +10,7 @@ import { disruptive, type Effect, harmless } from "../actions/effect.ts";
 import { useTRPC, useTRPCClient } from "../api/trpc.ts";
 import { JobPanel } from "../jobs/job-panel.tsx";
 import { useRefreshJobs } from "../jobs/use-job.ts";
+import { SourceDifferences } from "./source-differences.tsx";
 
 export interface DatabaseFormProps {
   target: DatabaseTarget;
@@ -112,6 +113,7 @@ export function CutOverForm(props: DatabaseFormProps): ReactNode {
       onSend={() => start.mutate({ ...target, isSourceLost })}
       onClose={onClose}
     >
+      <SourceDifferences target={target} />
       <label className="flex items-center gap-2 text-dense font-medium">
         <input
           type="checkbox"

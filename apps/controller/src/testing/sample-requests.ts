@@ -57,6 +57,8 @@ export const sampleRequests = (
   "databases.backUp": [sql, 403, 404],
   "databases.planRestore": [sql, 403, 404],
   "databases.restore": [{ ...sql, confirm: "data/sql" }, 403, 404],
+  "databases.planFollow": [sql, 403, 404],
+  "databases.planCutover": [sql, 403, 404],
   "databases.follow": [sql, 403, 404],
   "databases.cutOver": [sql, 403, 404],
   "history.availability": [{}, 200],

@@ -59,12 +59,22 @@ export const databases = router({
     .input(restorePoint.extend({ confirm: lineInput(300) }))
     .mutation(async ({ ctx, input }) => jobOf(ctx, unwrap(await ctx.databaseJobs.restore(ctx.actor, input)))),
 
+  /** Checks the source as `follow` does, also while the database takes writes, and changes nothing. 409 if it is refused. */
+  planFollow: needs("deploy", "pair")
+    .input(target)
+    .mutation(async ({ ctx, input }) => unwrap(await ctx.databaseJobs.planFollow(input))),
+
   /** Copies the source again, and keeps the previous data. */
   follow: needs("deploy", "pair")
     .input(target)
     .mutation(async ({ ctx, input }) => jobOf(ctx, unwrap(await ctx.databaseJobs.follow(ctx.actor, input)))),
 
-  /** Stops following, and takes writes. 409 while the source takes writes or WAL is missing, unless `isSourceLost`. */
+  /** Says what would differ from the source after a cutover, and what to declare for it. It changes nothing. */
+  planCutover: needs("deploy", "pair")
+    .input(target)
+    .mutation(async ({ ctx, input }) => unwrap(await ctx.databaseJobs.planCutover(input))),
+
+  /** Stops following, and takes writes. 409 while the source takes writes or differs from the pair, or WAL is missing. */
   cutOver: needs("deploy", "pair")
     .input(target.extend({ isSourceLost: z.boolean().default(false) }))
     .mutation(async ({ ctx, input }) => jobOf(ctx, unwrap(await ctx.databaseJobs.cutOver(ctx.actor, input)))),

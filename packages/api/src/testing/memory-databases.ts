@@ -16,7 +16,9 @@ export const memoryDatabases = (): Pick<ApiContext, "databases" | "databaseJobs"
     backUp: noJob,
     planRestore: none,
     restore: noJob,
+    planFollow: none,
     follow: noJob,
+    planCutover: none,
     cutOver: noJob,
   },
 });

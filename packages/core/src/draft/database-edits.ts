@@ -2,7 +2,16 @@
 
 import { findName } from "../fleet/index.ts";
 import { secretReference } from "../fleet/secret-reference.ts";
-import { entriesAt, mapAt, type Path, type PlainMap, setAt, textAt } from "./plain-data.ts";
+import {
+  entriesAt,
+  listAt,
+  mapAt,
+  type Path,
+  type PlainMap,
+  setAt,
+  textAt,
+  unlessEmpty,
+} from "./plain-data.ts";
 
 export interface GroupName {
   cluster: string;
@@ -39,6 +48,7 @@ export interface SourceChoice {
   passwordSecret: string;
   tlsCaFile?: string | undefined;
   willReindex?: boolean | undefined;
+  leaveBehind?: string[] | undefined;
 }
 
 /** The usual name of a database's secret, which is stored for its pair. */
@@ -110,5 +120,41 @@ export function withSource(file: PlainMap, name: GroupName, source: SourceChoice
     password: secretReference(source.passwordSecret),
     tlsCaFile: source.tlsCaFile || undefined,
     willReindex: source.willReindex || undefined,
+    leaveBehind: source.leaveBehind,
   });
+}
+
+/** Adds to what the admin has accepted about the declared source. */
+export function withAccepted(
+  file: PlainMap,
+  name: GroupName,
+  { willReindex, leaveBehind = [] }: Pick<SourceChoice, "willReindex" | "leaveBehind">,
+): PlainMap {
+  const path = [...(databasePath(file, name) ?? []), "follow"];
+  return setAt(file, path, {
+    ...mapAt(file, ...path),
+    ...(willReindex && { willReindex }),
+    leaveBehind: unlessEmpty([...new Set([...listAt(file, ...path, "leaveBehind"), ...leaveBehind])]),
+  });
+}
+
+interface CarryOver {
+  settings: Record<string, string>;
+  clients: string[] | null;
+}
+
+export function hasCarryOver({ settings, clients }: CarryOver): boolean {
+  return clients !== null || Object.keys(settings).length > 0;
+}
+
+/** Declares what a source has. A setting that the file already names keeps its spelling. */
+export function withCarryOver(file: PlainMap, name: GroupName, { settings, clients }: CarryOver): PlainMap {
+  const path = databasePath(file, name);
+  if (path === null) return file;
+  const declared = Object.keys(mapAt(file, ...path, "settings"));
+  return Object.entries(settings).reduce(
+    (edited, [setting, value]) =>
+      setAt(edited, [...path, "settings", findName(declared, setting) ?? setting], value),
+    clients === null ? file : setAt(file, [...path, "clients"], clients),
+  );
 }

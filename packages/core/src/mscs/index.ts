@@ -48,9 +48,19 @@ export {
   managedDatabases,
   type Source,
   secretOnly,
+  sourceComparisons,
   sourceName,
 } from "./databases/fields.ts";
 export type * from "./databases/messages.ts";
+export * from "./databases/move-in/compare.ts";
+export type * from "./databases/move-in/facts.ts";
+export { collationsOf } from "./databases/move-in/sort-order.ts";
+export {
+  mergedComparison,
+  type NodeComparison,
+  refuseDifferences,
+  refuseUnchecked,
+} from "./databases/move-in/verdict.ts";
 export * from "./databases/readings.ts";
 export { restartNeed } from "./databases/setting-names.ts";
 export * from "./fencing/attempts.ts";

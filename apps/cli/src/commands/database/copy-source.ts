@@ -18,6 +18,7 @@ export async function copySource(session: Session, target: DatabaseTarget): Prom
 export async function replaceWithSource(session: Session, target: Database): Promise<JobView> {
   const api = session.api();
   if (!(await canTakeWrites(api, target))) return await copySource(session, target);
+  await api.databases.planFollow.mutate(targetOf(target));
   await command(session, target, "offline");
   // The pair's report can follow the command's result.
   for (let left = 20; left > 0 && (await canTakeWrites(api, target)); left -= 1) await pause(500);

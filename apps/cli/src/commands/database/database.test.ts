@@ -67,6 +67,7 @@ const managed = {
   lastFailure: null,
   runningJob: null,
 };
+const same = { findings: [], settings: {}, clients: null };
 const proven = { ...managed, lastTest: { passedAt: 2_000, durationMs: 9_000, job: "test" } };
 const job = (id: string) => ({
   id,
@@ -130,6 +131,7 @@ beforeEach(() => {
     "nodes.list": () => machines,
     "nodes.survey": () => surveys,
     "nodes.logs": () => ({ lines: [] }),
+    "databases.planCutover": () => same,
   };
   for (const verb of ["backUp", "restore", "follow", "cutOver", "restart"])
     answers[`databases.${verb}`] = () => job(verb);
@@ -264,6 +266,51 @@ it("follow takes a database with its own data offline, and back online if the co
   };
   expect((await bulkhead("database follow sql --host old --user copy --yes", "pw")).code).toBe(1);
   expect(sent("mscs.command")).toMatchObject([{ order: { verb: "offline" } }, { order: { verb: "online" } }]);
+});
+
+it("follow leaves a database online if its source is refused", async () => {
+  answers["databases.planFollow"] = () => {
+    throw Object.assign(new Error("The source has no role postgres."), { data: { httpStatus: 409 } });
+  };
+  expect((await bulkhead("database follow sql --host old --user copy --yes", "pw")).code).toBe(1);
+  expect([...sent("mscs.command"), ...sent("databases.follow")]).toEqual([]);
+});
+
+it.each(["database follow sql --host old --user copy --yes", "database cutover sql --prepare --yes"])(
+  "%s declares the source's settings and clients",
+  async (line) => {
+    const carried = { settings: { timezone: "Europe/Berlin" }, clients: ["host all all samenet md5"] };
+    const plans = [{ ...same, ...carried }, same];
+    answers["databases.planCutover"] = () => plans.shift();
+    expect((await bulkhead(line, "pw")).code).toBe(0);
+    const { yaml } = sent("plans.create").at(-1) as unknown as { yaml: string };
+    expect(valueAt(yaml, [...group, "resources", "db"])).toMatchObject(carried);
+    expect([plans, sent("databases.cutOver")]).toEqual([[], []]);
+  },
+);
+
+it("cutover --prepare fails while something differs", async () => {
+  const findings = [{ isError: true, message: "The source has a slot.", fix: "Drop it." }];
+  answers["databases.planCutover"] = () => ({ ...same, findings });
+  expect(await bulkhead("database cutover sql --prepare")).toMatchObject({
+    code: 1,
+    err: expect.stringMatching(/has a slot[\s\S]*keep the source running/),
+  });
+});
+
+it("follow --leave-behind keeps a follower's copy and password", async () => {
+  views({ following: { source: "old", state: "streaming", lagBytes: 0 } });
+  await bulkhead("database follow sql --host old --user copy --leave-behind slot:feed", "pw");
+  const yaml = planned();
+  answers["intent.current"] = () => ({ yaml, planHash: "1" });
+  calls = [];
+  expect((await bulkhead("database follow sql --leave-behind unlogged:shop")).code).toBe(0);
+  expect(valueAt(planned(), [...group, "resources", "db", "follow"])).toMatchObject({
+    hosts: ["old"],
+    leaveBehind: ["slot:feed", "unlogged:shop"],
+  });
+  expect(parseFleet(planned())).toHaveProperty("ok", true);
+  expect([...sent("databases.follow"), ...sent("secrets.set")]).toEqual([]);
 });
 
 it("follow changes a follower's source without copying it again", async () => {

@@ -26,13 +26,19 @@ it.each([
   expect(rig.stored("database")).toEqual([]);
 });
 
-it("promotes the node that is further ahead, after one round of requests and no timer", async () => {
+it("promotes the node that is further ahead, without repeating a request or waiting for a timer", async () => {
   const rig = await open();
   rig.pair.source = "refused";
   rig.pair.at("db-2").position++;
   const started = await rig.api.cutOver(admin, request);
   for (let turn = 0; turn < 3; turn++) await nextTurn();
-  expect(rig.pair.asked).toEqual(["source db-1", "source db-2", "cutOver db-2"]);
+  expect(rig.pair.asked).toEqual([
+    "compare db-1",
+    "compare db-2",
+    "source db-1",
+    "source db-2",
+    "cutOver db-2",
+  ]);
   const row = await rig.end(started);
   expect(row.steps.map(({ name }) => name)).toEqual(["Promote db-2", "Wait until the pair is protected"]);
   expect([row.state, primaries(rig), rig.pair.isProtected]).toEqual(["done", ["db-2"], true]);
@@ -93,4 +99,45 @@ it("keeps its copy while the source is down, and its own data while it takes wri
   expect(JSON.stringify(await rig.api.follow(admin, sql))).toContain("may be the only one");
   await rig.end(await rig.api.cutOver(admin, request));
   expect(JSON.stringify(await rig.api.follow(admin, sql))).toContain("It takes writes on db-1");
+});
+
+const finding = { isError: true, message: "The source has a slot.", fix: "Drop it." };
+const same = { findings: [], settings: {}, clients: null };
+
+it.each([
+  ["a difference", { ...same, findings: [finding] }, "has a slot"],
+  ["a check that could not run", null, "could not compare itself"],
+])("sets no data aside after %s", async (_, comparison, reason) => {
+  const rig = await open();
+  rig.pair.comparison = comparison;
+  for (const answer of [await rig.api.planFollow(sql), await rig.api.follow(admin, sql)])
+    expect(answer).toMatchObject({ refusals: [{ reason: expect.stringContaining(reason) }] });
+  expect(rig.stored("database")).toEqual([]);
+});
+
+it.each([
+  ["a difference", { ...same, findings: [finding] }, "has a slot"],
+  ["a setting", { ...same, settings: { work_mem: "7MB" } }, "work_mem"],
+  ["MD5 passwords", { ...same, clients: ["host all all samenet md5"] }, "MD5"],
+])("names %s before the source is stopped, and still refuses afterward", async (_, comparison, reason) => {
+  const rig = await open();
+  rig.pair.comparison = comparison;
+  const refused = { refusals: [{ reason: expect.stringContaining(reason) }] };
+  expect(await rig.api.planCutover(sql)).toEqual(comparison);
+  expect(await rig.api.cutOver(admin, request)).toMatchObject(refused);
+  rig.pair.source = "refused";
+  for (const isSourceLost of [false, true])
+    expect(await rig.api.cutOver(admin, { ...sql, isSourceLost })).toMatchObject(refused);
+  rig.pair.source = "silent";
+  expect((await rig.end(await rig.api.cutOver(admin, { ...sql, isSourceLost: true }))).state).toBe("done");
+});
+
+it("asks an agent of 0.6.0 for no comparison, and cuts over without one only if the source is lost", async () => {
+  const rig = await open();
+  rig.pair.features = [];
+  expect(JSON.stringify(await rig.api.follow(admin, sql))).toContain("too old");
+  rig.pair.source = "refused";
+  expect(JSON.stringify(await rig.api.cutOver(admin, request))).toContain("too old");
+  expect((await rig.end(await rig.api.cutOver(admin, { ...sql, isSourceLost: true }))).state).toBe("done");
+  expect(rig.pair.asked).not.toContain("compare db-1");
 });

@@ -1,6 +1,6 @@
 /** B-database: has both nodes' PostgreSQL check what a plan changes in a database's settings, clients and source. */
 import { createRefusal, groupBy, isSameJson, type Refusal, render } from "@bulkhead/core/fleet";
-import { type DeclaredChange, declaredChanges, type MscsPolicy } from "@bulkhead/core/mscs";
+import { type DeclaredChange, declaredChanges, type MscsPolicy, type Source } from "@bulkhead/core/mscs";
 import { type Plan, withoutEmptyGroups } from "@bulkhead/core/plan";
 import { secretMasker } from "@bulkhead/core/secrets";
 import { mscsPairs } from "../../base/plan-clusters.ts";
@@ -57,11 +57,16 @@ async function checkChange(sources: Sources, pair: MscsPolicy, change: DeclaredC
   return [...merged, ...unchecked];
 }
 
-/** A source that is down, as it is after a cutover, must not block other changes, or a new value of its password. */
+/** A source that is down, as it is after a cutover, must not block other changes, a new value of its password, or what the admin accepts. */
 function hasNewSource({ before, resource: { follow } }: DeclaredChange, hasPrimary: boolean): boolean {
   const old = before?.resource.follow;
   if (!follow || !old) return Boolean(follow);
-  return !isSameJson(hasPrimary ? { ...old, password: follow.password } : old, follow);
+  const connectionOf = ({ willReindex: _reindex, leaveBehind: _left, ...connection }: Source): object =>
+    connection;
+  return !isSameJson(
+    connectionOf(hasPrimary ? { ...old, password: follow.password } : old),
+    connectionOf(follow),
+  );
 }
 
 function withoutSources(pair: MscsPolicy): MscsPolicy {

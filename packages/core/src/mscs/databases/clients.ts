@@ -4,7 +4,7 @@ import { type Cidr, inSubnet, parseCidr } from "../../fleet/index.ts";
 const methods = ["scram-sha-256", "md5", "cert", "trust", "reject"] as const;
 const networkWords = ["all", "samenet", "samehost"];
 
-interface ClientRule {
+export interface ClientRule {
   needsTls: boolean;
   databases: string[];
   users: string[];
@@ -14,7 +14,8 @@ interface ClientRule {
 
 /** A session of the primary. `password` is how its user's password is stored. */
 export interface Client {
-  address: string;
+  /** Null if it is unknown. Then a line for any other machine can admit it. */
+  address: string | null;
   user: string;
   database: string;
   hasTls: boolean;
@@ -54,12 +55,16 @@ function matches(rule: ClientRule, client: Client, own: readonly Cidr[]): boolea
     samenet: own,
     samehost: own.map((one) => ({ ...one, prefixLength: one.address.includes(":") ? 128 : 32 })),
   }[rule.from] ?? [parseCidr(rule.from)];
+  const isFrom =
+    address === null
+      ? rule.method !== "reject" && !/^(127\.|::1\/|samehost$)/.test(rule.from)
+      : rule.from === "all" || networks.some((network) => network !== null && inSubnet(address, network));
   const databases = rule.databases.map((name) => (name === "sameuser" ? user : name));
   return (
     (client.hasTls || !rule.needsTls) &&
     databases.some((name) => name === "all" || name === database) &&
     rule.users.some((name) => name === "all" || name === user) &&
-    (rule.from === "all" || networks.some((network) => network !== null && inSubnet(address, network)))
+    isFrom
   );
 }
 
@@ -77,4 +82,31 @@ export function lockoutOf(lines: readonly string[], client: Client, own: readonl
   if (method === "trust" || method === "reject") return null;
   if (client.password === "none") return "no-password";
   return method === "scram-sha-256" && client.password === "md5" ? "md5-password" : null;
+}
+
+export function explainLockout(
+  lockout: Lockout,
+  { user, database, address }: Client,
+): { cause: string; fix: string } {
+  const from = address === null ? "samenet" : `${address}/${address.includes(":") ? 128 : 32}`;
+  const line = `host ${database} ${user} ${from}`;
+  switch (lockout) {
+    case "no-line":
+      return {
+        cause: "no line of clients admits it",
+        fix: `Add the line "${line} scram-sha-256".${address === null ? "" : ` To lock it out on purpose, add "${line} reject".`}`,
+      };
+    case "no-certificate":
+      return {
+        cause: "it has no client certificate",
+        fix: "Give it a certificate first, or use scram-sha-256.",
+      };
+    case "no-password":
+      return { cause: "the user has no password", fix: "Set its password first, with \\password in psql." };
+    case "md5-password":
+      return {
+        cause: "its password is stored as MD5",
+        fix: "Set its password again with password_encryption = scram-sha-256, or use the method md5.",
+      };
+  }
 }

@@ -1,9 +1,14 @@
 /** Decides whether a pair that follows a source may start to take writes, and on which node. */
-import { defineMessages, formatList, type Message } from "../../fleet/index.ts";
+import { defineMessages, formatList } from "../../fleet/index.ts";
 import { utcSecond } from "../../format/format.ts";
 import type { SourceFacts } from "./messages.ts";
+import {
+  type NodeComparison,
+  type Objection,
+  refuseDifferences,
+  refuseUnchecked,
+} from "./move-in/verdict.ts";
 
-type Objection = Message<{ reason: string; cure: string }>;
 export type Follower = SourceFacts & { node: string };
 
 const lost =
@@ -62,4 +67,25 @@ export function judgeCutover(
   if (!best.hasShutdown) return { objection: say("wal-missing", best) };
   const missing = nodes.filter((name) => !followers.some(({ node }) => node === name));
   return missing.length > 0 ? { objection: say("node-missing", missing) } : { follower: best };
+}
+
+interface Compared {
+  /** The service's ID. */
+  id: string;
+  nodes: readonly string[];
+  isSourceLost: boolean;
+  comparisons: readonly NodeComparison[];
+}
+
+/** Differences come first, so that an admin learns of them before stopping the source. They don't hold up the recovery from a disaster. */
+export function judgeComparedCutover(
+  followers: readonly Follower[],
+  { id, comparisons, ...request }: Compared,
+): ReturnType<typeof judgeCutover> {
+  const isDisaster = request.isSourceLost && !followers.some(({ hasShutdown }) => hasShutdown);
+  const difference = isDisaster ? null : refuseDifferences(id, comparisons);
+  if (difference) return { objection: difference };
+  const verdict = judgeCutover(followers, request);
+  const unchecked = "objection" in verdict || request.isSourceLost ? null : refuseUnchecked(comparisons);
+  return unchecked ? { objection: unchecked } : verdict;
 }

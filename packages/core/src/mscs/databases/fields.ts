@@ -8,10 +8,13 @@ import {
   required,
 } from "../../fleet/index.ts";
 import { readClientRule } from "./clients.ts";
-import { isReservedSetting } from "./setting-names.ts";
+import { isReservedSetting, settingNamePattern } from "./setting-names.ts";
 
 /** The name of the feature. It covers these fields, backups that Bulkhead takes, and the command `node.database`. */
 export const managedDatabases = "managed databases";
+
+/** The name of the feature. It covers `leaveBehind` and the request `compare`. */
+export const sourceComparisons = "comparisons with a source";
 
 /** The name of a user and database that Bulkhead creates. */
 export const databaseNamePattern = /^[A-Za-z_][\w-]{0,62}$/;
@@ -34,7 +37,7 @@ function checkSettings(written: Record<string, unknown>): FieldError[] {
     const error = (message: string, cure: string): FieldError[] => [
       { message, cure, path: [name], about: [] },
     ];
-    if (!/^[A-Za-z_]\w*(\.[A-Za-z_]\w*)?$/.test(name))
+    if (!settingNamePattern.test(name))
       return error(
         `${name} is not the name of a setting`,
         "Write it with underscores, as in postgresql.conf.",
@@ -84,7 +87,7 @@ const followFields = [
   {
     name: "user",
     title: "Source user",
-    help: "A role with REPLICATION, which may also log in to the database postgres.",
+    help: "A role with REPLICATION, which may also log in to every database.",
     ...plainName,
     ...required,
   },
@@ -99,9 +102,27 @@ const followFields = [
   {
     name: "willReindex",
     title: "Will reindex",
-    help: "Accepts a source that sorts text with another version of glibc or ICU. You must then run REINDEX after the cutover.",
+    help: "Accepts a source that may sort text differently, such as with musl or another version of glibc or ICU. You must then run REINDEX after the cutover.",
     kind: "flag",
     ...defaultsTo(false),
+  },
+  {
+    name: "leaveBehind",
+    title: "Leave behind",
+    help: "What the application can do without: `unlogged:DATABASE`, `slot:NAME`, `setting:NAME` or `role:NAME`. Any other difference from the source is carried over or refused.",
+    kind: "list",
+    item: {
+      kind: "text",
+      length: [1, 200],
+      pattern: {
+        source: "^(unlogged|slot|setting|role):.+$",
+        says: "write unlogged:DATABASE, slot:NAME, setting:NAME or role:NAME",
+      },
+    },
+    length: [0, 500],
+    values: "up to 500 entries",
+    ...defaultsTo([]),
+    later: sourceComparisons,
   },
 ] as const satisfies readonly Field[];
 
@@ -139,7 +160,7 @@ export const declaredFields = [
     kind: "object",
     fields: followFields,
     text: (source: Source): string =>
-      `${sourceName(source)} on port ${source.port}, as ${source.user} with ${source.password}${source.tlsCaFile ? `, verified by ${source.tlsCaFile}` : ""}${source.willReindex ? ", with any collation version" : ""}`,
+      `${sourceName(source)} on port ${source.port}, as ${source.user} with ${source.password}${source.tlsCaFile ? `, verified by ${source.tlsCaFile}` : ""}${source.willReindex ? ", with any collation version" : ""}${source.leaveBehind?.length ? `, without ${source.leaveBehind.join(", ")}` : ""}`,
     ...optional,
     later: managedDatabases,
   },

@@ -4,6 +4,7 @@ import { count, longValue, name, rows, sentence } from "../../fleet/schema-parts
 import { backupAnswers, backupRequests } from "../backups/messages.ts";
 import { mscsPolicy } from "../types.ts";
 import { target, time, word } from "./message-parts.ts";
+import { settingNamePattern } from "./setting-names.ts";
 
 export const databaseRequest = z.discriminatedUnion("ask", [
   z.object({ ask: z.literal("status"), ...target }),
@@ -14,6 +15,8 @@ export const databaseRequest = z.discriminatedUnion("ask", [
   z.object({ ask: z.literal("create"), ...target, name: word, isForReplication: z.boolean() }),
   z.object({ ask: z.literal("sessionState"), ...target }),
   z.object({ ask: z.literal("source"), ...target }),
+  /** Compares the node with its declared source. Only for agents that support `sourceComparisons`. */
+  z.object({ ask: z.literal("compare"), ...target, before: z.enum(["copy", "cutover"]) }),
   z.object({ ask: z.literal("cutOver"), ...target }),
   ...backupRequests,
 ]);
@@ -78,6 +81,11 @@ export const databaseAnswers = {
   create: z.object({ loginError: sentence.nullable() }),
   sessionState,
   source,
+  compare: z.object({
+    findings: rows(finding),
+    settings: z.record(z.string().regex(settingNamePattern).max(128), longValue),
+    clients: rows(longValue).nullable(),
+  }),
   cutOver: nothing,
   ...backupAnswers,
 } satisfies Record<DatabaseRequest["ask"], z.ZodType>;

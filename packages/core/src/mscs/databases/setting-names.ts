@@ -1,5 +1,7 @@
 /** What Bulkhead knows about PostgreSQL's settings without asking a server. */
 
+export const settingNamePattern = /^[A-Za-z_]\w*(\.[A-Za-z_]\w*)?$/;
+
 /** Replication and failover depend on these. */
 const reserved =
   /^(include(_dir|_if_exists)?|port|listen_addresses|unix_socket_\w+|data_directory|(config|hba|ident|external_pid)_file|hot_standby|wal_log_hints|restart_after_crash|update_process_title|synchronous_standby_names|synchronized_standby_slots|primary_\w+|recovery_(target\w*|min_apply_delay)|wal_receiver_create_temp_slot|bulkhead\..*)$/;

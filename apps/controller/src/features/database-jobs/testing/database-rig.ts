@@ -178,7 +178,7 @@ export class DatabaseRig {
   }
 
   #report(node: string): object {
-    const inventory = { understands: [backupChecks, exactRestores, managedDatabases] };
+    const inventory = { understands: [backupChecks, exactRestores, managedDatabases, ...this.pair.features] };
     const postgres = [{ group: "sql", isArchivingFailing: this.pair.isArchivingFailing, unloggedIn: [] }];
     const status = {
       service: "mscs",

@@ -3,12 +3,14 @@ import type {
   BackupReport,
   BackupStatus,
   ClusterView,
+  Comparison,
   DatabaseRequest,
   DatabaseTask,
   InstanceView,
   SourceFacts,
   TaskState,
 } from "@bulkhead/core/mscs";
+import { sourceComparisons } from "@bulkhead/core/mscs";
 import { sampleView } from "@bulkhead/core/mscs/testing/sample";
 import { replicatedGroup } from "@bulkhead/core/mscs/testing/sample-replicas";
 
@@ -77,6 +79,9 @@ export class ModelPair {
   lastBackupAt: number | null = null;
   isArchivingFailing = false;
   stanzas: { name: string; lastBackupAt: number }[] = [];
+  /** What each node finds when it compares itself with the source. Null if it cannot. */
+  comparison: Comparison | null = { findings: [], settings: {}, clients: null };
+  features = [sourceComparisons];
   readonly #hasSource: boolean;
 
   /** `data` is what both nodes start with. `source` is a copy of the source. */
@@ -162,6 +167,8 @@ export class ModelPair {
         };
         return own.runs === "follower" ? facts : null;
       }
+      case "compare":
+        return this.comparison;
       case "cutOver":
         if (this.source === "writable") this.violations.push("a cutover while the source takes writes");
         own.hasCutoverRequest = true;

@@ -1,0 +1,63 @@
+/** Turns the nodes' comparisons with the source into the reason against a copy or a cutover. */
+import { defineMessages, formatList, type Message, shellWord, withPeriod } from "../../../fleet/index.ts";
+import type { DatabaseFinding } from "../messages.ts";
+import { mergeComparisons } from "./compare.ts";
+import type { CarryOver, Comparison } from "./facts.ts";
+
+export type Objection = Message<{ reason: string; cure: string }>;
+
+/** `comparison` is null if the node could not compare, and `error` then says why. */
+export interface NodeComparison {
+  node: string;
+  comparison: Comparison | null;
+  error: string;
+}
+
+const findingsMax = 8;
+
+const say = defineMessages({
+  differences: (findings: DatabaseFinding[]) => {
+    const shown = findings.slice(0, findingsMax);
+    const rest =
+      findings.length > shown.length ? ` There are ${findings.length - shown.length} more differences.` : "";
+    return {
+      reason: `${shown.map(({ message }) => message).join(" ")}${rest}`,
+      cure: [...new Set(shown.map(({ fix }) => fix))].join(" "),
+    };
+  },
+  "not-carried-over": (id: string, { settings, clients }: CarryOver) => {
+    const names = Object.keys(settings);
+    const reasons = [
+      names.length > 0 && `It lacks the source's values of ${formatList(names)}.`,
+      clients !== null && "It would refuse the passwords that the source stores as MD5.",
+    ];
+    return {
+      reason: reasons.filter(Boolean).join(" "),
+      cure: `To carry that over, run: bulkhead database cutover ${shellWord(id)} --prepare`,
+    };
+  },
+  unchecked: (node: string, error: string) => ({
+    reason: `${node} could not compare itself with the source. ${withPeriod(error)}`,
+    cure: "Fix that, and try again while the source is running.",
+  }),
+});
+
+export function mergedComparison(answers: readonly NodeComparison[]): Comparison {
+  return mergeComparisons(answers.flatMap(({ comparison }) => comparison ?? []));
+}
+
+/** Null if the nodes that could compare have found no difference. `id` is the service's. */
+export function refuseDifferences(id: string, answers: readonly NodeComparison[]): Objection | null {
+  const { findings, settings, clients } = mergedComparison(answers);
+  const errors = findings.filter(({ isError }) => isError);
+  if (errors.length > 0) return say("differences", errors);
+  return clients !== null || Object.keys(settings).length > 0
+    ? say("not-carried-over", id, { settings, clients })
+    : null;
+}
+
+/** A check that has not run proves nothing. */
+export function refuseUnchecked(answers: readonly NodeComparison[]): Objection | null {
+  const failed = answers.find(({ comparison }) => comparison === null);
+  return failed ? say("unchecked", failed.node, failed.error) : null;
+}
