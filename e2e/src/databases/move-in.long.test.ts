@@ -38,7 +38,7 @@ async function moveIn(sources: string[], prepare: () => Promise<void>, stop: () 
   );
 }
 
-it("names a wrong login and a wrong collation before anything is copied", async () => {
+it("names a wrong login, a wrong collation and an unlogged table before anything is copied", async () => {
   await Promise.all([init(), startSingleServer()]);
   await trustShop(nodes);
   expect(await follow([singleServer], { secret: "wrong", exitCode: 1 })).toContain("password");
@@ -47,13 +47,22 @@ it("names a wrong login and a wrong collation before anything is copied", async 
     "CREATE DATABASE sorted TEMPLATE template0 ENCODING UTF8 LOCALE 'en_US.UTF-8' COLLATION_VERSION '2.17'";
   await sh("client", `systemctl restart postgresql@17-main; psql -U postgres -c "${sorted}"`);
   expect(await follow([singleServer], { exitCode: 1 })).toContain("sorts with glibc 2.17");
-  await sh("client", "dropdb -U postgres sorted");
+  await sh("client", "dropdb -U postgres sorted; psql -U shop -c 'CREATE UNLOGGED TABLE carts ()'");
+  expect(await follow([singleServer], { exitCode: 1 })).toContain("ALTER TABLE public.carts SET LOGGED");
+  await sh("client", "psql -U shop -c 'ALTER TABLE public.carts SET LOGGED'");
   expect(await Promise.all(nodes.map(keptData))).toEqual(["", ""]);
 });
 
 it("moves in from a single server, once that has stopped cleanly", async () => {
   async function prepare() {
     expect(await typed("bulkhead show data/sql")).toContain(singleServer);
+    expect(await typed("bulkhead export")).toMatch(/max_connections: "?120/);
+    await sh(
+      "client",
+      `psql -U postgres -c "ALTER SYSTEM SET work_mem = '7MB'" -c 'SELECT pg_reload_conf()'`,
+    );
+    expect(await cutOver(1)).toContain("work_mem");
+    await cutOver(0, "--prepare");
     expect(await cutOver(1)).toContain("still takes writes");
     expect(await cutOver(1, "--source-lost")).toContain("still takes writes");
     await sh("client", "pg_ctlcluster --skip-systemctl-redirect 17 main stop -m immediate");
@@ -62,6 +71,7 @@ it("moves in from a single server, once that has stopped cleanly", async () => {
     await awaitFollowers();
   }
   await moveIn([singleServer], prepare, stopSingleServer);
+  for (const node of nodes) expect(await sql(node, "SHOW work_mem")).toBe("7MB");
 });
 
 it("moves in from Patroni, and follows its switchover", async () => {

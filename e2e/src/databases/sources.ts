@@ -10,9 +10,9 @@ export const patroniMembers = ["10.77.0.201", "10.77.0.202"];
 const access = [
   "local all all trust",
   "host shop shop 10.77.0.0/24 trust",
-  "host replication,postgres copier 10.77.0.0/24 scram-sha-256",
+  "host all,replication copier 10.77.0.0/24 scram-sha-256",
 ];
-const schema = `CREATE ROLE copier LOGIN REPLICATION PASSWORD '${password}'; CREATE ROLE shop LOGIN; CREATE DATABASE shop OWNER shop;
+const schema = `CREATE ROLE copier LOGIN REPLICATION IN ROLE pg_monitor PASSWORD '${password}'; CREATE ROLE shop LOGIN; CREATE DATABASE shop OWNER shop;
 \\connect shop shop
 ${shopTables};`;
 
