@@ -298,8 +298,8 @@ it("cutover --prepare fails while something differs", async () => {
   });
 });
 
-it("follow --leave-behind keeps a follower's copy and password", async () => {
-  views({ following: { source: "old", state: "streaming", lagBytes: 0 } });
+it("follow --leave-behind keeps a follower's copy and password, also once the source has stopped", async () => {
+  views({ following: { source: "old", state: "interrupted", lagBytes: null } });
   await bulkhead("database follow sql --host old --user copy --leave-behind slot:feed", "pw");
   const yaml = planned();
   answers["intent.current"] = () => ({ yaml, planHash: "1" });
@@ -311,6 +311,7 @@ it("follow --leave-behind keeps a follower's copy and password", async () => {
   });
   expect(parseFleet(planned())).toHaveProperty("ok", true);
   expect([...sent("databases.follow"), ...sent("secrets.set")]).toEqual([]);
+  expect(sent("databases.planCutover")).toEqual([target]);
 });
 
 it("follow changes a follower's source without copying it again", async () => {

@@ -67,7 +67,7 @@ export async function follow(session: Session, service: string, options: FollowO
   const job = deployment.state === "done" && needsCopy ? await replaceWithSource(session, database) : null;
   const hasCopy = job
     ? job.state === "done"
-    : deployment.state === "done" && database.following?.state === "streaming";
+    : deployment.state === "done" && database.following?.state !== "copying";
   const preparation = hasCopy ? await carryOver(session, database, yes) : null;
   return session.json() ? print(true, { deployment, job, preparation }, String) : showNextSteps(database);
 }
