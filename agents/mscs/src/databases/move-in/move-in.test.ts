@@ -19,7 +19,7 @@ describe.skipIf(!canRunPostgres)("moving in", () => {
   const admit = (databases: string) =>
     node.sh(
       "cat >source/pg_hba.conf; pg_ctl -s -D source reload",
-      `local all all trust\nhost ${databases} copier 127.0.0.1/32 md5\nhost all ledger 127.0.0.1/32 md5\n`,
+      `local all,replication all trust\nhost ${databases} copier 127.0.0.1/32 md5\nhost all ledger 127.0.0.1/32 md5\n`,
     );
   const restartSource = () => node.sh("pg_ctl -s -D source stop").then(() => node.start("source"));
   const errorsIn = ({ findings }: DatabaseAnswer<"compare">): string[] =>
@@ -55,7 +55,7 @@ describe.skipIf(!canRunPostgres)("moving in", () => {
   });
   afterAll(async () => {
     await node.apply({});
-    await node.sh("for name in data source; do pg_ctl -D $name -m immediate stop || :; done");
+    await node.sh("for name in data member source; do pg_ctl -D $name -m immediate stop || :; done");
     rmSync(node.home, { recursive: true, force: true });
   });
 
@@ -97,6 +97,17 @@ describe.skipIf(!canRunPostgres)("moving in", () => {
     await onSource(
       `SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots; DROP DATABASE "it's ""odd"""`,
     );
+  });
+
+  it("accepts the slot of a standby that is listed as a server of the source", async () => {
+    await node.sh(
+      `pg_basebackup -U store -p ${follow.port} -N -R -c fast -C -S member -D member
+      pg_ctl -w -D member -l member.log -o "-h 127.0.0.2 --unix_socket_directories=" start`,
+    );
+    expect(await refusals()).toEqual([expect.stringContaining("slot member")]);
+    expect(await refusals({ hosts: ["127.0.0.2", "127.0.0.1"] })).toEqual([]);
+    await node.sh("pg_ctl -s -D member stop");
+    await onSource("SELECT pg_drop_replication_slot('member')");
   });
 
   it("refuses extensions, libraries and dictionaries that the node lacks", async () => {
