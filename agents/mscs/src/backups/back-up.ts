@@ -1,8 +1,8 @@
 /** Takes a backup, on request or for a timer, and records whether it has failed. */
-import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorText, escapeControls, type Repository } from "@bulkhead/core/fleet";
+import type { Execute, Execution } from "@bulkhead/pacemaker";
 import { replaceFile } from "../files.ts";
 import { asPostgres } from "../inspector/postgres/access.ts";
 import type { Host } from "./context.ts";
@@ -23,24 +23,21 @@ interface Backup extends BackupPlace {
 
 export type ScheduledBackup = Omit<Backup, "adopts"> & Omit<Stanza, "run">;
 
-export const failuresDirectory = ({ stateDir }: Host): string => join(stateDir, "backup-failures");
+export const resultsDirectory = ({ stateDir }: Host): string => join(stateDir, "backup-results");
 
 export function backupPlaceOf(host: Host, { stanza, s3, directory }: Repository): BackupPlace {
-  return { repository: s3 ? null : directory, failureFile: join(failuresDirectory(host), stanza) };
+  return { repository: s3 ? null : directory, resultFile: join(resultsDirectory(host), stanza) };
 }
 
 export async function backUp(stanza: Stanza, backup: Backup, report: Progress): Promise<string> {
-  try {
-    await takeBackup(stanza, backup, report);
-    await rm(backup.failureFile, { force: true });
-    return `Took the backup ${(await readStanza(stanza)).at(-1)?.backups.at(-1)?.label}.`;
-  } catch (error) {
-    await replaceFile(backup.failureFile, escapeControls(errorText(error)), {
-      mode: 0o600,
-      isDurable: true,
-    }).catch(() => {});
+  const record = (error: string): Promise<void> =>
+    replaceFile(backup.resultFile, escapeControls(error), { mode: 0o600, isDurable: true });
+  await takeBackup(stanza, backup, report).catch(async (error: unknown) => {
+    await record(errorText(error)).catch(() => {});
     throw error;
-  }
+  });
+  await record("");
+  return `Took the backup ${(await readStanza(stanza)).at(-1)?.backups.at(-1)?.label}.`;
 }
 
 async function takeBackup(
@@ -51,42 +48,38 @@ async function takeBackup(
   const deadline = performance.now() + lockWaitMs;
   const options = pgBackRestOptions(stanza, backupConfigFile(stanza.paths));
 
-  /** Resolves with false if the stanza belongs to another database, and may be adopted. */
-  async function pgBackRest(command: string[], run = stanza.run): Promise<boolean> {
+  async function attempt(command: string[], run = stanza.run): Promise<Execution> {
     for (;;) {
       const result = await asPostgres(run)("pgbackrest", [...options, ...command], untimed);
-      if (result.code === otherDatabase && adopts && command[0] === "stanza-create") return false;
-      if (result.code === otherDatabase)
-        outputOf(
-          `The stanza ${stanza.stanza} may hold the backups of another database. Restore them, or set a new backup.stanza for this database. pgBackRest`,
-          result,
-        );
-      if (result.code !== locked || performance.now() > deadline)
-        return outputOf("pgBackRest", result) !== null;
+      if (result.code !== locked || performance.now() > deadline) return result;
       await report("Waiting for a running backup.");
       await sleep(lockRetryMs);
     }
   }
+  const pgBackRest = async (command: string[], run?: Execute): Promise<string> =>
+    outputOf("pgBackRest", await attempt(command, run));
 
   await report(`Taking a ${type === "full" ? "full" : "differential"} backup.`);
-  if (!(await pgBackRest(["stanza-create"]))) await pgBackRest(["stanza-upgrade"]);
+  const created = await attempt(["stanza-create"]);
+  if (created.code !== otherDatabase) outputOf("pgBackRest", created);
+  else if (adopts) await pgBackRest(["stanza-upgrade"]);
+  else
+    outputOf(
+      `The stanza ${stanza.stanza} may hold the backups of another database. Restore them, or set a new backup.stanza for this database. pgBackRest`,
+      created,
+    );
   // pgBackRest expires only after a backup has succeeded, so a full disk would stay full.
   await pgBackRest(["expire"]);
   const command = [`--type=${type}`, "backup"];
   if (repository === null) return void (await pgBackRest(command));
-  await whileRoom(stanza.run, repository, (guarded) => pgBackRest(command, guarded)).catch(
-    async (error: unknown) => {
-      if (error instanceof NoRoomError)
-        await asOwner(stanza.run, [
-          "sh",
-          "-c",
-          removeUnfinished,
-          "sh",
-          join(repository, "backup", stanza.stanza),
-        ]);
-      throw error;
-    },
-  );
+  try {
+    await whileRoom(stanza.run, repository, (guarded) => pgBackRest(command, guarded));
+  } catch (error) {
+    const backups = join(repository, "backup", stanza.stanza);
+    if (error instanceof NoRoomError)
+      await asOwner(stanza.run, ["sh", "-c", removeUnfinished, "sh", backups]);
+    throw error;
+  }
 }
 
 /** pgBackRest would keep it to resume it, and the WAL would have no room until then. It writes the manifest last. */

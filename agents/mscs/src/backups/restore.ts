@@ -105,8 +105,7 @@ async function replay(
 /** An older backup and more WAL give the same data. */
 async function restoreAnyBackup(
   copy: Copy,
-  data: string,
-  { backups }: RestoreChoice,
+  { data, backups }: { data: string; backups: StoredBackup[] },
   report: Progress,
 ): Promise<StoredBackup> {
   const failures: string[] = [];
@@ -124,14 +123,13 @@ async function restoreAnyBackup(
 
 async function stage(
   copy: Copy,
-  { data, major }: Installation,
-  request: RestoreRequest,
+  { data, major, request }: Installation & { request: RestoreRequest },
   report: Progress,
 ): Promise<Prepared> {
   const repository = new Repository(copy);
   const choice = await choose(repository, { ...request, major });
   const end = await repository.read(findEnd(choice));
-  const backup = await restoreAnyBackup(copy, data, choice, report);
+  const backup = await restoreAnyBackup(copy, { data, backups: choice.backups }, report);
   const backupXid = (await controlOf(copy))("Latest checkpoint's NextXID").split(":").at(-1) ?? "";
   await report("Replaying the WAL.");
   const replayed = await replay(copy, choice, { end, backup });
@@ -147,7 +145,11 @@ export async function prepareRestore(
   const { data } = installation;
   await clearStaging(run, data);
   const prepared = await whileRoom(run, dirname(data), (guarded) =>
-    stage(copyOf({ ...stanza, run: guarded }, installation), installation, { at, backup }, report),
+    stage(
+      copyOf({ ...stanza, run: guarded }, installation),
+      { ...installation, request: { at, backup } },
+      report,
+    ),
   ).catch(async (error: unknown) => {
     await clearStaging(run, data);
     throw error;

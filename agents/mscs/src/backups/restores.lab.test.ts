@@ -59,7 +59,6 @@ function useSite() {
 }
 
 describe.skipIf(!canRunBackups)("a restore", { timeout: 400_000 }, () => {
-  if (!canRunBackups) return void it("needs root and pgBackRest");
   const { site, backUp, rows, insert, restore } = useSite();
   const shop = () => site.sql("\\connect shop\nSELECT count(*) FROM stock");
 
@@ -184,7 +183,6 @@ describe.skipIf(!canRunBackups)("a restore", { timeout: 400_000 }, () => {
 });
 
 describe.skipIf(!canRunBackups)("the backups", { timeout: 400_000 }, () => {
-  if (!canRunBackups) return void it("need root and pgBackRest");
   const { site, backUp, rows, insert, restore, status } = useSite();
 
   async function writeSegments(count: number): Promise<void> {
@@ -236,7 +234,7 @@ describe.skipIf(!canRunBackups)("the backups", { timeout: 400_000 }, () => {
     const { uid, gid } = statSync(files[0] ?? "");
     for (const file of files) chownSync(file, 0, 0);
     expect((await site.runTimer("diff")).code).not.toBe(0);
-    expect((await status()).failure?.message).toContain("Permission denied");
+    expect((await status()).failure).toContain("Permission denied");
     for (const file of files) chownSync(file, uid, gid);
     expect([(await site.runTimer("diff")).code, (await status()).failure]).toEqual([0, null]);
   });

@@ -9,7 +9,7 @@ import type { BundleSecrets } from "@bulkhead/protocol";
 import { readOrNull, replaceFile, writeIfChanged } from "../files.ts";
 import { unsandboxed } from "../outside-sandbox.ts";
 import { archiveScriptText } from "./archive-script.ts";
-import { failuresDirectory } from "./back-up.ts";
+import { resultsDirectory } from "./back-up.ts";
 import { clientsOf, configText, type Member, nodesText, tlsFiles } from "./config-text.ts";
 import { type Host, installationOf, repositoryOfStanza } from "./context.ts";
 import { backupConfigFile, configFile, outputOf } from "./programs.ts";
@@ -57,7 +57,7 @@ export async function setUp(
   for (const part of ["caCert", "cert", "key"] as const) await writePrivate(host, files[part], tls[part]);
   await writePrivate(host, configFile(paths), text);
   await writeIfChanged(join(paths.config, archiveScript), archiveScriptText, 0o644);
-  await mkdir(failuresDirectory(host), { recursive: true });
+  await mkdir(resultsDirectory(host), { recursive: true });
   const majors = members.flatMap(({ database }) => database?.major ?? []);
   const server = { version, major: majors.length > 0 ? Math.min(...majors) : 0, full };
   await applySchedules(host, server, await readSchedules(host));
@@ -128,7 +128,7 @@ async function remove(host: Host): Promise<void> {
   const { caCert, cert, key } = tlsFiles(paths);
   // The CA's certificate is written first and removed last, so it shows that something is left.
   for (const path of [
-    failuresDirectory(host),
+    resultsDirectory(host),
     join(paths.config, archiveScript),
     backupConfigFile(paths),
     configFile(paths),

@@ -10,8 +10,8 @@ const keptMs = 30 * 86_400_000;
 export interface BackupPlace {
   /** The repository's directory. Null for S3. */
   repository: string | null;
-  /** It has the error of the last backup, until one succeeds. */
-  failureFile: string;
+  /** It has the error of the last backup, and is empty if that has succeeded. */
+  resultFile: string;
 }
 
 /** A task's parameters from the policy. They are recorded once, because a data directory cannot be located while it is replaced. */

@@ -102,7 +102,7 @@ StartLimitBurst=4
 [Service]
 Type=exec
 ExecStart=${commandLine([process.execPath, host.taskProgram, "--scheduled", JSON.stringify(backup)])}
-ExecStopPost=${commandLine(["/bin/sh", "-c", noteFailure, "sh", service, place.failureFile])}
+ExecStopPost=${commandLine(["/bin/sh", "-c", noteFailure, "sh", service, place.resultFile])}
 # A failover interrupts a backup.
 Restart=on-failure
 RestartSec=15min

@@ -38,16 +38,17 @@ export class Upkeep {
     const own = host.policy?.repositories?.find(
       (one) => one.stanza === stanza && one.machine.node === host.node,
     );
-    const { repository, failureFile } = own ? backupPlaceOf(host, own) : {};
-    const text = failureFile && (await readOrNull(failureFile))?.toString().trim();
-    const written = text && (await stat(failureFile).catch(() => null));
+    const { repository, resultFile } = own ? backupPlaceOf(host, own) : {};
+    const written = resultFile ? await stat(resultFile).catch(() => null) : null;
+    const text = resultFile && written?.size ? (await readOrNull(resultFile))?.toString().trim() : "";
     return {
       version: this.server?.version ?? null,
       fullAtBytes:
         repository && this.server?.full.includes(repository)
           ? (await repositoryDisk(host.run, repository)).freeBytes
           : null,
-      failure: text && written ? { at: Math.floor(written.mtimeMs), message: text } : null,
+      endedAt: written && Math.floor(written.mtimeMs),
+      failure: text || null,
     };
   }
 

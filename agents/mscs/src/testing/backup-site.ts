@@ -8,7 +8,6 @@ import {
   existsSync,
   globSync,
   mkdirSync,
-  mkdtempSync,
   readFileSync,
   renameSync,
   rmSync,
@@ -82,7 +81,6 @@ export class Machine {
       work: join(own, "work"),
       sockets: join(root, "postgresql"),
     };
-    mkdirSync(paths.units, { recursive: true });
     this.context = {
       node,
       stateDir: join(own, "state"),
@@ -181,7 +179,7 @@ export class Machine {
 }
 
 export class Site {
-  readonly root = mkdtempSync(join(tmpdir(), "bulkhead-backups-"));
+  readonly root = join(tmpdir(), `bulkhead-backups-${randomInt(2 ** 32)}`);
   readonly #subnet = `127.${randomInt(1, 255)}.${randomInt(1, 255)}`;
   readonly node = new Machine(this.root, "db-1", `${this.#subnet}.1`);
   readonly peer = new Machine(this.root, "db-2", `${this.#subnet}.2`);
@@ -286,6 +284,9 @@ archive_command = 'sh ${context.paths.config}/archive-wal.sh pgbackrest --config
   }
 
   async start(): Promise<void> {
+    mkdirSync(this.root);
+    for (const { context } of [this.node, this.peer, this.keeper])
+      mkdirSync(context.paths.units, { recursive: true });
     for (const disk of this.#disks) {
       mkdirSync(disk);
       await executeOk(execute, ["mount", "-t", "tmpfs", "-o", `size=${diskMb}M`, "disk", disk]);

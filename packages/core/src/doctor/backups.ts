@@ -37,8 +37,7 @@ export function foreignFix(id: string, otherStanza: string | null): string {
 function managedFix(
   cluster: string,
   group: string,
-  state: BackupState["state"],
-  otherStanza: string | null,
+  { state, otherStanza }: { state: BackupState["state"]; otherStanza: string | null },
 ): Fix {
   const backUp = { kind: "database", verb: "backUp", cluster, group } as const;
   if (state === "unreadable")
@@ -56,11 +55,10 @@ function managedFix(
 export function backupProblems(
   pair: string,
   { name: group, backup }: MscsGroup,
-  { state, message }: BackupState,
-  otherStanza: string | null = null,
+  { state, message, otherStanza = null }: BackupState & { otherStanza?: string | null | undefined },
 ): Problem[] {
   const [code, usual = null] = problems[state] ?? [];
-  const fix = backup?.machine ? managedFix(pair, group, state, otherStanza) : { fix: usual };
+  const fix = backup?.machine ? managedFix(pair, group, { state, otherStanza }) : { fix: usual };
   const subject = { kind: "group", name: group } as const;
   const key = `${code} ${pair}/${group}`;
   return code ? [createProblem(code, { kind: "mscs", name: pair }, { key, subject, message, ...fix })] : [];
@@ -142,14 +140,17 @@ export function machineProblem(
       fix,
     });
   }
-  for (const { node, fullAtBytes, failure } of machines) {
+  for (const { node, fullAtBytes, endedAt, failure } of machines) {
     if (fullAtBytes !== null)
       return problem(
         "backup-disk-full",
         render(say("disk-full", cluster, group, { node, freeBytes: fullAtBytes })),
       );
-    if (failure && failure.at > since)
-      return problem("backup-failed", render(say("backup-failed", cluster, group, { node, ...failure })));
+    if (failure !== null && (endedAt ?? 0) > since)
+      return problem(
+        "backup-failed",
+        render(say("backup-failed", cluster, group, { node, message: failure })),
+      );
   }
   return null;
 }

@@ -2,7 +2,7 @@ import { backupChecks } from "@bulkhead/core/fields";
 import { expect, it, vi } from "vitest";
 import { startBackups } from "./feature.ts";
 
-const mscs = { cluster: "data", groups: [{ name: "sql", resources: [{ type: "postgresql" }] }] };
+const mscs = { cluster: "data", nodes: [], groups: [{ name: "sql", resources: [{ type: "postgresql" }] }] };
 const service = { id: "data/sql", name: "sql", state: "up", nodes: [{ node: "db-1", share: 1 }] };
 
 it("stops trusting the last result when the owner has not answered for 15 minutes", async () => {

@@ -1,4 +1,4 @@
-/** Asks the owner of each database for its last backup. See docs/guides/postgresql-backups.md. */
+/** The state and the problems of each database's backups. See docs/guides/postgresql-backups.md. */
 import {
   backupProblems,
   backupRisks,
@@ -7,30 +7,25 @@ import {
   restoreTestProblem,
   unprovenRestoreRisk,
 } from "@bulkhead/core/doctor";
-import { backupChecks } from "@bulkhead/core/fields";
 import { isSameJson } from "@bulkhead/core/fleet";
 import {
   type BackupRecord,
-  type BackupReport,
   type BackupState,
   backupNeed,
   backupState,
   type MscsGroup,
   needsBackup,
-  stanzaOf,
   type TimeRange,
 } from "@bulkhead/core/mscs";
 import type { Plan } from "@bulkhead/core/plan";
 import type { Problem } from "@bulkhead/core/problems";
-import { placementsOf, type Service, serviceId } from "@bulkhead/core/services";
-import { parseBackupReport } from "@bulkhead/protocol";
+import { type Service, serviceId } from "@bulkhead/core/services";
 import type { Base, Feature } from "../../base/feature.ts";
 import { mscsPairs } from "../../base/plan-clusters.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
 import type { ServicesFeature } from "../services/feature.ts";
-import { askMachines, type MachineStatus } from "./machines.ts";
+import { createChecks, type Entry } from "./checks.ts";
 import { BackupRecords, repositoryIdOf } from "./records.ts";
-import { askNewerStanza, askRanges } from "./repository-reads.ts";
 
 export interface BackupsFeature extends Feature {
   /** The feature that runs the backup jobs opens and updates them. */
@@ -57,33 +52,6 @@ export interface BackupsFeature extends Feature {
   isExpected(problem: Problem): boolean;
 }
 
-interface Entry {
-  pair: string;
-  nodes: string[];
-  group: MscsGroup;
-  /** The last answer, which keeps aging while no node gives another. */
-  report: BackupReport | null;
-  dueMs: number;
-  /** Since when a running owner has given no report. */
-  failingSinceMs?: number | undefined;
-  /** When the first backup was last known to be under way. */
-  expectedAtMs?: number;
-  /** What the primary last reported. A change makes the check due. */
-  isArchivingFailing?: boolean;
-  /** The rest is only for the backups that Bulkhead takes. */
-  machines: MachineStatus[];
-  machinesDueMs?: number;
-  otherStanza?: string | null;
-  ranges?: { list: TimeRange[] | null; isCurrent: boolean; dueMs: number } | undefined;
-}
-
-const everyMs = 300_000;
-/** A move or a deployment fails the check for a shorter time. */
-const maxFailingMs = 900_000;
-const retryMs = 10_000;
-/** For the machines, and for a repository in trouble. A failure must be a problem within a minute. */
-const watchMs = 15_000;
-const timeoutMs = 70_000;
 /** Long enough for the primary to archive again, and for its agent to report that. */
 const expectedForMs = 180_000;
 /** A repository reports these until its first backup. */
@@ -97,7 +65,6 @@ export function startBackups(
   { fleetCache, live, clock, feed, db }: Base,
   { nodes: { hub }, services: { monitor } }: { nodes: NodesFeature; services: ServicesFeature },
 ): BackupsFeature {
-  const sources = { fleetCache, live, hub };
   const records = new BackupRecords({ db, feed });
   let known: { plan: Plan | undefined; entries: Map<string, Entry> } = {
     plan: undefined,
@@ -120,87 +87,6 @@ export function startBackups(
     return known.entries;
   }
 
-  /** A string says why there is no report. */
-  async function ask(entry: Entry): Promise<BackupReport | string> {
-    const { pair, failingSinceMs = clock.monotonicMs() } = entry;
-    const { name, backup } = entry.group;
-    entry.failingSinceMs = undefined;
-    const node = placementsOf(monitor.of(pair)).find(({ group }) => group === name)?.from;
-    if (node === undefined) return `${name} is not running.`;
-    if (!live.get(node)?.inventory?.understands?.includes(backupChecks))
-      return `The agent on ${node} is offline or too old.`;
-    const args = { group: name, source: backup?.command ?? backup?.stanza ?? "" };
-    const { code, message, data } = await hub.command({ node, verb: "mscs.backup", args, timeoutMs });
-    const report = parseBackupReport(data);
-    if (code === "ok" && report.ok) return report.value;
-    const text = code === "ok" && !report.ok ? report.problem : message.slice(0, 500);
-    entry.failingSinceMs = failingSinceMs;
-    const hasSource = Boolean(backup) || (entry.report?.result ?? "unconfigured") !== "unconfigured";
-    return hasSource && clock.monotonicMs() - failingSinceMs >= maxFailingMs
-      ? { result: "unreadable", at: entry.report?.at ?? null, text }
-      : text;
-  }
-
-  async function check(entry: Entry): Promise<string | null> {
-    entry.dueMs = clock.monotonicMs() + everyMs;
-    const answer = await ask(entry);
-    if (typeof answer === "string") {
-      entry.dueMs = clock.monotonicMs() + retryMs;
-      if (entry.ranges?.isCurrent || clock.monotonicMs() >= (entry.ranges?.dueMs ?? 0))
-        void readRanges(entry, false);
-      return answer;
-    }
-    const { result, isUnreachable } = answer;
-    const isUnreadable = result === "unreadable" || isUnreachable;
-    const isNew =
-      (result === "none" || result === "foreign") &&
-      recordOf(entry)?.isBackupDue &&
-      !recordOf(entry)?.mayAdopt;
-    entry.otherStanza = isNew ? await askNewerStanza(sources, entry) : null;
-    entry.report = entry.otherStanza
-      ? { result: "foreign", at: null, text: `the newest backups are in the stanza ${entry.otherStanza}` }
-      : answer;
-    if (recordOf(entry) && (isUnreadable || entry.isArchivingFailing))
-      entry.dueMs = Math.min(entry.dueMs, clock.monotonicMs() + watchMs);
-    if (isUnreadable) entry.ranges = undefined;
-    else void readRanges(entry, (result === "ok" || result === "failed") && !entry.isArchivingFailing);
-    feed.notify();
-    return null;
-  }
-
-  async function readRanges(entry: Entry, isCurrent: boolean): Promise<void> {
-    if (!recordOf(entry)) return;
-    const list = entry.ranges?.isCurrent === isCurrent ? entry.ranges.list : null;
-    const ranges = { list, isCurrent, dueMs: clock.monotonicMs() + everyMs };
-    entry.ranges = ranges;
-    ranges.list = await askRanges(sources, entry, isCurrent);
-  }
-
-  async function watchMachines(entry: Entry): Promise<void> {
-    const { pair, nodes, group, machines } = entry;
-    entry.machinesDueMs = clock.monotonicMs() + watchMs;
-    entry.machines = await askMachines(
-      sources,
-      { stanza: stanzaOf(pair, group), nodes: [group.backup?.machine ?? "", ...nodes] },
-      machines,
-    );
-    const troubles = (all: MachineStatus[]): unknown => all.flatMap(({ failure }) => failure ?? []);
-    if (!isSameJson(troubles(machines), troubles(entry.machines))) entry.dueMs = 0;
-    if (!isSameJson(machines, entry.machines)) feed.notify();
-  }
-
-  function watchArchiving(entry: Entry): void {
-    const isFailing = entry.nodes.some((node) => {
-      const status = live.get(node)?.status;
-      const servers = status?.service === "mscs" && hub.isOnline(node) ? status.mscs.readiness?.postgres : [];
-      return servers?.some(
-        ({ group, isArchivingFailing }) => group === entry.group.name && isArchivingFailing,
-      );
-    });
-    if (isFailing !== (entry.isArchivingFailing ?? false)) entry.dueMs = 0;
-    entry.isArchivingFailing = isFailing;
-  }
-
   const stateOf = (entry: Entry | undefined): BackupState | null =>
     entry?.report
       ? backupState(
@@ -213,6 +99,8 @@ export function startBackups(
   /** Null unless Bulkhead takes the backups. */
   const recordOf = ({ pair, group }: Entry): BackupRecord | null =>
     group.backup?.machine ? records.get(serviceId(pair, group.name), repositoryIdOf(pair, group)) : null;
+
+  const { check, checkIfDue } = createChecks({ fleetCache, live, clock, feed, hub, monitor, recordOf });
 
   const isSettingUp = (entry: Entry): boolean =>
     entry.expectedAtMs !== undefined &&
@@ -250,7 +138,7 @@ export function startBackups(
     const isExplained = cause !== null && ["none", "old", "unreadable"].includes(backup?.state ?? "");
     return [
       ...(cause ? [cause] : []),
-      ...(backup && !isExplained ? backupProblems(pair, group, backup, otherStanza) : []),
+      ...(backup && !isExplained ? backupProblems(pair, group, { ...backup, otherStanza }) : []),
       ...(failure ? [restoreTestProblem(pair, group.name, failure)] : []),
     ];
   }
@@ -314,12 +202,7 @@ export function startBackups(
         return isFollowing ? [] : unprovenRestoreRisk(pair, name, failure?.message ?? null);
       }),
     tick() {
-      for (const entry of entries().values()) {
-        watchArchiving(entry);
-        if (clock.monotonicMs() >= entry.dueMs) void check(entry);
-        if (entry.group.backup?.machine && clock.monotonicMs() >= (entry.machinesDueMs ?? 0))
-          void watchMachines(entry);
-      }
+      for (const entry of entries().values()) checkIfDue(entry);
     },
     problems: () => [...entries().values()].flatMap(problemsOf),
     withBackups: (services) =>

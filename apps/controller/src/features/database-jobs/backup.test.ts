@@ -114,17 +114,12 @@ async function proven(): Promise<DatabaseRig> {
 }
 
 it.each([
-  [
-    "backup-failed",
-    "witness-1",
-    { failure: { at: 8e14, message: "Permission denied" } },
-    /Permission denied/,
-  ],
+  ["backup-failed", "witness-1", { endedAt: 8e14, failure: "Permission denied" }, /Permission denied/],
   ["backup-disk-full", "witness-1", { fullAtBytes: 1_000 }, /no more backups or WAL/],
   ["backup-versions", "db-2", { version: "2.45" }, /db-1 has 2.55.1.* db-2 has 2.45/],
 ])(
   "opens only %s within a minute, and keeps it while its machine is down",
-  async (code, node, status, message) => {
+  async (...[code, node, status, message]) => {
     const rig = await proven();
     const machine = rig.pair.at(node);
     const healthy = machine.backups;
@@ -164,6 +159,19 @@ it("shows dropped WAL at once, and until the backup that it starts has closed th
   }
   await rig.pass(30);
   expect([problems(rig), rig.stored("backup").map(({ state }) => state)]).toEqual([[], ["done", "done"]]);
+});
+
+it("checks the repository at once after a nightly backup, and after a failover", async () => {
+  const rig = await proven();
+  await rig.pass(16);
+  rig.pair.repository = "failed";
+  rig.pair.at("witness-1").backups = { ...rig.pair.at("witness-1").backups, endedAt: 5 };
+  await rig.pass(20);
+  expect(problems(rig)).toEqual(["backup-unusable"]);
+  rig.pair.repository = "wal-gap";
+  rig.pair.kill("db-1");
+  await rig.pass(20);
+  expect([rig.pair.repository, rig.stored("backup").length]).toEqual(["ok", 2]);
 });
 
 it("backs up a database after its major upgrade", async () => {

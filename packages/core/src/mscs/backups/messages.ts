@@ -73,8 +73,9 @@ const backupStatus = z.object({
   version: name.nullable(),
   /** The repository takes no more data, and has this much room left on its disk. */
   fullAtBytes: count.nullable(),
-  /** Null if the machine's last backup has succeeded. */
-  failure: z.object({ at: time, message: sentence }).nullable(),
+  /** When the machine's last backup ended, and why it has failed. */
+  endedAt: time.nullable(),
+  failure: sentence.nullable(),
 });
 export type BackupStatus = z.infer<typeof backupStatus>;
 

@@ -14,12 +14,7 @@ const promoted = "no recovery target specified";
 const fork = (parent: number, position: number, reason = "after LSN") =>
   `${parent}\t${lsnOf(position)}\t${reason}\n`;
 
-function backup(
-  label: string,
-  second: number,
-  [timeline, segment]: [number, number],
-  isDamaged = false,
-): StoredBackup {
+function backup(label: string, second: number, [timeline, segment]: [number, number]): StoredBackup {
   const name = segmentName(timeline, segment, bytes);
   const position = lsnOf(segment * bytes + 500);
   return {
@@ -29,7 +24,7 @@ function backup(
     firstSegment: name,
     lastSegment: name,
     position,
-    isDamaged,
+    isDamaged: false,
   };
 }
 

@@ -179,7 +179,14 @@ export class DatabaseRig {
 
   #report(node: string): object {
     const inventory = { understands: [backupChecks, exactRestores, managedDatabases, ...this.pair.features] };
-    const postgres = [{ group: "sql", isArchivingFailing: this.pair.isArchivingFailing, unloggedIn: [] }];
+    const postgres = [
+      {
+        group: "sql",
+        isPrimary: this.pair.at(node).runs === "primary",
+        isArchivingFailing: this.pair.isArchivingFailing,
+        unloggedIn: [],
+      },
+    ];
     const status = {
       service: "mscs",
       mscs: { ...samplePairStatus(node, this.pair.view()), readiness: { postgres } },

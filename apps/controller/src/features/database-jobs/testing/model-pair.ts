@@ -33,7 +33,7 @@ interface Machine {
 
 function machine(data: string | null): Machine {
   const idle = { staged: null, runs: null, hasCutoverRequest: false };
-  const backups = { version: "2.55.1", fullAtBytes: null, failure: null };
+  const backups = { version: "2.55.1", fullAtBytes: null, endedAt: null, failure: null };
   return { isUp: true, data, backups, shortage: null, kept: [], position: 100, tasks: new Map(), ...idle };
 }
 
