@@ -83,11 +83,12 @@ export class Repository {
     this.#cache = cache;
   }
 
-  /** The databases that this version of PostgreSQL can restore, oldest first. */
-  async archives(major: string): Promise<Archive[]> {
+  /** The databases that this version of PostgreSQL can restore, oldest first. The end of the archive needs the newest one. */
+  async archives(major: string, { needsNewest = false } = {}): Promise<Archive[]> {
     const databases = await readStanza(this.#stanza);
-    const newest = databases.findLast(({ backups }) => backups.length > 0);
-    if (newest?.major !== major)
+    const backedUp = databases.filter(({ backups }) => backups.length > 0);
+    const newest = backedUp.at(-1);
+    if (!backedUp.slice(needsNewest ? -1 : 0).some((one) => one.major === major))
       throw new Error(
         `The backups are of PostgreSQL ${newest?.major}, but this node has version ${major}. Install version ${newest?.major} on both nodes.`,
       );

@@ -32,7 +32,7 @@ export async function choose(
   request: RestoreRequest & Pick<Installation, "major">,
   archiveMore?: (systemId: string) => Promise<boolean>,
 ): Promise<RestoreChoice> {
-  const archives = await repository.archives(request.major);
+  const archives = await repository.archives(request.major, { needsNewest: request.at === null });
   const choice = await repository.read(chooseRestore(archives, request));
   if (!("objection" in choice)) return choice;
   if (choice.isAfterEnd && (await archiveMore?.(archives.at(-1)?.systemId ?? "")))
