@@ -12,7 +12,7 @@ import { NoRoomError, whileRoom } from "./room.ts";
 import type { BackupPlace, Progress } from "./task-records.ts";
 
 /** Exit codes of pgBackRest. */
-const [otherDatabase, locked] = [28, 50];
+const [otherDatabase, locked, otherTimeline] = [28, 50, 58];
 const lockRetryMs = 5_000;
 const lockWaitMs = 12 * 3_600_000;
 
@@ -56,8 +56,8 @@ async function takeBackup(
       await sleep(lockRetryMs);
     }
   }
-  const pgBackRest = async (command: string[], run?: Execute): Promise<string> =>
-    outputOf("pgBackRest", await attempt(command, run));
+  const pgBackRest = async (command: string[]): Promise<string> =>
+    outputOf("pgBackRest", await attempt(command));
 
   await report(`Taking a ${type === "full" ? "full" : "differential"} backup.`);
   const created = await attempt(["stanza-create"]);
@@ -70,10 +70,15 @@ async function takeBackup(
     );
   // pgBackRest expires only after a backup has succeeded, so a full disk would stay full.
   await pgBackRest(["expire"]);
-  const command = [`--type=${type}`, "backup"];
-  if (repository === null) return void (await pgBackRest(command));
+  async function copy(run: Execute): Promise<void> {
+    const command = [`--type=${type}`, "backup"];
+    const result = await attempt(command, run);
+    // After a promotion, the control file has the former timeline until a checkpoint. pgBackRest reads it before the one that it forces.
+    outputOf("pgBackRest", result.code === otherTimeline ? await attempt(command, run) : result);
+  }
+  if (repository === null) return copy(stanza.run);
   try {
-    await whileRoom(stanza.run, repository, (guarded) => pgBackRest(command, guarded));
+    await whileRoom(stanza.run, repository, copy);
   } catch (error) {
     const backups = join(repository, "backup", stanza.stanza);
     if (error instanceof NoRoomError)

@@ -239,6 +239,13 @@ describe.skipIf(!canRunBackups)("the backups", { timeout: 400_000 }, () => {
     expect([(await site.runTimer("diff")).code, (await status()).failure]).toEqual([0, null]);
   });
 
+  it("are taken right after a failover, before its checkpoint has ended", async () => {
+    await site.sql("INSERT INTO filler SELECT generate_series(1, 50000)");
+    await site.takeOver("immediate");
+    const isBehind = "SELECT timeline_id = 1 FROM pg_control_checkpoint()";
+    expect([await site.sql(isBehind), await backUp()]).toEqual(["t", done]);
+  });
+
   it("are not ended by the application's timeouts", async () => {
     await site.sql("ALTER SYSTEM SET idle_session_timeout = '300ms'; SELECT pg_reload_conf();");
     const result = await backUp();
