@@ -3,27 +3,33 @@
 
 # A standby would recycle these segments, and the new primary counts them as archived.
 keep_unarchived_wal() {
-  local mark segment archive_mode='' keep
+  local mark segment archive_mode='' movable_before=''
   for mark in "$data"/pg_wal/archive_status/*.ready; do
     segment=${mark##*/}
     segment=$data/pg_wal/${segment%.ready}
     [ -e "$segment" ] || continue
     [ "${archive_mode:=$(setting archive_mode)}" = on ] || return 0
-    keep='cp --reflink=auto'
-    ! must_move_wal "$segment" || keep='mv'
+    set -- cp --reflink=auto
+    ! is_segment_before "${segment##*/}" "${movable_before:=$(first_wal_to_copy)}" || set -- mv
     install -d -m 700 -o "$OCF_RESKEY_user" "$data.unarchived" && as_user mkdir -p "$data.unarchived/archive_status" &&
-      as_user $keep "$segment" "$data.unarchived/" && sync -f "$data.unarchived" &&
+      as_user "$@" "$segment" "$data.unarchived/" && sync -f "$data.unarchived" &&
       as_user cp "$mark" "$data.unarchived/archive_status/" && mv "$mark" "${mark%.ready}.done" ||
       give_up "$me has WAL that was never archived, and cannot save it in $data.unarchived. Free up space or enlarge the disk."
   done
 }
 
-# must_move_wal FILE: the waiting WAL can take more than the free space. Recovery needs no segment from before the last checkpoint.
-must_move_wal() {
-  local name=${1##*/} redo
-  [ "${#name}" = 24 ] && [ "$(($(stat -f -c '%a * %S' "$1")))" -lt 4294967296 ] || return 1
-  redo=$(as_user "$programs/pg_controldata" "$data" | sed -n "s/^Latest checkpoint's REDO WAL file: *//p")
-  [ -n "$redo" ] && [ "$((0x${name#????????}))" -lt "$((0x${redo#????????}))" ]
+# The waiting WAL can take more than the free space. Then what precedes the last checkpoint is moved, although a rewind might need it.
+first_wal_to_copy() {
+  local count free
+  set -- "$data"/pg_wal/archive_status/*.ready
+  count=$# free=$(($(stat -f -c '%a * %S' "$data")))
+  as_user "$programs/pg_controldata" "$data" | awk -F ': +' -v count="$count" -v free="$free" '
+    /^Bytes per WAL segment/ { size = $2 } /REDO WAL file/ { redo = $2 } END { print (free < 2 * count * size ? redo : "none") }'
+}
+
+# is_segment_before NAME NAME
+is_segment_before() {
+  [ "${#1}:${#2}" = 24:24 ] && [ "$((0x${1#????????}))" -lt "$((0x${2#????????}))" ]
 }
 
 retry_archiving() {

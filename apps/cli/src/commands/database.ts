@@ -39,7 +39,7 @@ function addBackups(verb: AddVerb, session: Session): void {
     .option("--machine <node>", "the machine that takes and tests the backups (default: the pair's witness)")
     .option("--directory <dir>", "the repository's directory on that machine, or in the bucket")
     .option("--key-secret <name>", "encrypt with this existing secret, instead of a new key")
-    .option("--stanza <name>", "the name of the backups in the repository (default: PAIR-GROUP)")
+    .option("--stanza <stanza>", "the name of the backups in the repository (default: PAIR-GROUP)")
     .option("--s3-endpoint <host>", "store the backups in S3; the secret key is read from a prompt or stdin")
     .option("--s3-bucket <name>", "the bucket, which must exist")
     .option("--s3-region <name>", "the bucket's region (default: us-east-1)")

@@ -29,7 +29,7 @@ export interface Era extends Wal {
 }
 
 /** By ID. A timeline that began before archiving did, or whose history file was dropped, is known by its segments and descendants. */
-export function timelinesOf({ histories, runs }: Archive): Timeline[] {
+function timelinesOf({ histories, runs }: Archive): Timeline[] {
   const ids = new Set([...histories.map(({ id }) => id), ...runs.map(([first]) => timelineOf(first))]);
   return [...ids]
     .sort((a, b) => a - b)

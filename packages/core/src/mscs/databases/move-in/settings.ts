@@ -12,36 +12,24 @@ import {
   sqlIdentifier,
 } from "./findings.ts";
 
-const names = (patterns: string): RegExp => new RegExp(`^(${patterns.trim().split(/\s+/).join("|")})$`);
-
 /**
  * They describe the old machine, its files, archive and standbys, or one session. Durability is the pair's own promise, and an admin
  * may make the source read-only for the cutover. New passwords use the pair's hash, which every line of its pg_hba.conf accepts.
  */
 const staysBehind =
-  names(`archive_\\w+ restore_command recovery_\\w+ promote_trigger_file ssl\\w* krb_\\w+ bonjour\\w* cluster_name
-  log_(destination|directory|filename|file_mode|rotation_\\w+|truncate_on_rotation|line_prefix|timezone) logging_collector syslog_\\w+
-  event_source stats_temp_directory dynamic_library_path extension_control_path \\w*shared_memory_type huge_page\\w+ io_method jit_provider
-  wal_sync_method fsync full_page_writes synchronous_commit data_sync_retry zero_damaged_pages ignore_\\w+ wal_keep_size
-  max_slot_wal_keep_size wal_(sender|receiver|retrieve)_\\w+ max_standby_\\w+ hot_standby_feedback vacuum_defer_cleanup_age
-  sync_replication_slots transaction_(read_only|isolation|deferrable) default_transaction_read_only application_name client_encoding
-  password_encryption`);
+  /^(archive_\w+|restore_command|recovery_\w+|promote_trigger_file|ssl\w*|krb_\w+|bonjour\w*|cluster_name|log_(destination|directory|filename|file_mode|rotation_\w+|truncate_on_rotation|line_prefix|timezone)|logging_collector|syslog_\w+|event_source|stats_temp_directory|dynamic_library_path|extension_control_path|\w*shared_memory_type|huge_page\w+|io_method|jit_provider|wal_sync_method|fsync|full_page_writes|synchronous_commit|data_sync_retry|zero_damaged_pages|ignore_\w+|wal_keep_size|max_slot_wal_keep_size|wal_(sender|receiver|retrieve)_\w+|max_standby_\w+|hot_standby_feedback|vacuum_defer_cleanup_age|sync_replication_slots|transaction_(read_only|isolation|deferrable)|default_transaction_read_only|application_name|client_encoding|password_encryption)$/;
 
 /** More does no harm. */
 const limits =
-  names(`max_(connections|worker_processes|wal_senders|prepared_transactions|replication_slots|logical_replication_workers)
-  max_(pred_)?locks_per_transaction max_active_replication_origins`);
+  /^(max_(connections|worker_processes|wal_senders|prepared_transactions|replication_slots|logical_replication_workers)|max_(pred_)?locks_per_transaction|max_active_replication_origins)$/;
 
 /** They depend on the machine's size, so a declared value stands. */
-const sizes = names(
-  "shared_buffers effective_cache_size (maintenance|autovacuum)_work_mem (min|max)_wal_size wal_buffers",
-);
+const sizes =
+  /^(shared_buffers|effective_cache_size|(maintenance|autovacuum)_work_mem|(min|max)_wal_size|wal_buffers)$/;
 
 /** They change results, so they matter even if the source has the built-in default. */
 const changesResults =
-  names(`timezone timezone_abbreviations datestyle intervalstyle lc_(monetary|numeric|time) search_path bytea_output
-  default_text_search_config default_transaction_(isolation|deferrable) extra_float_digits standard_conforming_strings backslash_quote
-  array_nulls transform_null_equals xmlbinary xmloption row_security \\w*(statement|lock|transaction|session)_timeout`);
+  /^(timezone|timezone_abbreviations|datestyle|intervalstyle|lc_(monetary|numeric|time)|search_path|bytea_output|default_text_search_config|default_transaction_(isolation|deferrable)|extra_float_digits|standard_conforming_strings|backslash_quote|array_nulls|transform_null_equals|xmlbinary|xmloption|row_security|\w*(statement|lock|transaction|session)_timeout)$/;
 
 const isLibraryList = (name: string): boolean => /^(shared|session|local)_preload_libraries$/.test(name);
 
