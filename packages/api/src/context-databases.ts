@@ -93,7 +93,7 @@ export interface RestorePlan {
   consequences: string[];
 }
 
-/** What would differ from the source after a cutover. It is refused until there is nothing to declare, and no finding is an error. */
+/** The differences from the source. A cutover is refused until there is nothing to declare, and no finding is an error. */
 export interface CutoverPlan {
   findings: { isError: boolean; message: string; fix: string }[];
   /** The settings to add to the declared ones. */

@@ -22,7 +22,7 @@ import { Upkeep } from "./upkeep.ts";
 export type { BackupContext } from "./context.ts";
 export type { BackupRequest };
 
-/** What was read by then is kept for the next request. */
+/** The segments that were read before this limit stay cached for the next request. */
 const rangesMs = 45_000;
 
 /** By state directory, because a test runs several machines in one process. */

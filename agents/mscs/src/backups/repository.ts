@@ -48,7 +48,7 @@ export async function readStanzas(stanza: Stanza): Promise<{ name: string; lastB
   return stanzas;
 }
 
-/** What was read earlier. An archived file never changes. */
+/** The histories and segments that were already read. An archived file never changes. */
 export class ArchiveCache {
   readonly histories = new Map<string, string>();
   readonly segments = new Map<string, Segment>();

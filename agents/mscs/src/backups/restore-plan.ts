@@ -23,7 +23,7 @@ import { type ArchiveCache, Repository } from "./repository.ts";
 import { checkRoom, sizeOfData } from "./room.ts";
 import { stagingOf } from "./staging.ts";
 
-/** The WAL can go on for hours without a commit, and an admin is waiting for the plan. */
+/** The WAL can continue for hours without a commit, and an admin is waiting for the plan. */
 const searchMs = 15_000;
 
 /** Rejects with the reason. `archiveMore` makes the primary archive its WAL up to the present, and resolves with false if it cannot. */

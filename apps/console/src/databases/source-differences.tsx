@@ -1,4 +1,4 @@
-/** What would differ from the source after a cutover, with a button that declares the source's settings. */
+/** The differences from the source, with a button that declares the source's settings. */
 import type { CutoverPlan, DatabaseTarget } from "@bulkhead/api";
 import { hasCarryOver, withCarryOver } from "@bulkhead/core/draft/database-edits";
 import { formatList, serviceId } from "@bulkhead/core/fleet";

@@ -19,7 +19,7 @@ interface Subject {
   /** With its password resolved. */
   source: Source;
   location: Location;
-  /** Of the target's own settings. Unless it has started, nothing is compared. */
+  /** The trial of the target's own settings. Nothing is compared unless its server has started. */
   trial: Trial;
 }
 

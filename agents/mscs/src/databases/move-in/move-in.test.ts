@@ -1,4 +1,4 @@
-/** What would differ after a cutover, against a real source: before the copy, and on the copy once the source has stopped. */
+/** Comparisons with a real source: before the copy, and on the copy once the source has stopped. */
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import type { DatabaseAnswer, ReplicatedResource, Source } from "@bulkhead/core/mscs";
 import { secretReference } from "@bulkhead/core/secrets";

@@ -14,7 +14,7 @@ export interface Outcome {
   /** Times that were not shown as restorable, and were refused. */
   refusals: number;
   violations: string[];
-  /** What has happened, one line each. */
+  /** The events, one per line. */
   log: string[];
 }
 

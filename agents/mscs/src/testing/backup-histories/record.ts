@@ -39,7 +39,7 @@ export class ClientRecord {
     change.acknowledgedAt = Date.now() + 1;
   }
 
-  /** What is wrong with these facts as the state at that time. Empty if they are right. */
+  /** The differences between these facts and the state at that time. */
   judge(at: number, found: readonly string[]): string[] {
     const verdicts = this.#periods
       .filter(

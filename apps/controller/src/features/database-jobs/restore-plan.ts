@@ -32,7 +32,7 @@ const say = defineMessages({
   unprotected: () => "The pair is not protected until the other node has copied the restored data.",
 });
 
-/** What goes back with the data, or doesn't. */
+/** The releases, slots, subscriptions and unlogged tables that a restore affects. */
 async function sideEffects(
   { db, live }: Sources,
   { node, group, at }: { node: string; group: string; at: number | null },

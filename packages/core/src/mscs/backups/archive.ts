@@ -1,4 +1,4 @@
-/** What a repository holds of one database, and how its WAL is read along a timeline's history. */
+/** One database's backups and WAL in a repository, read along a timeline's history. */
 import {
   type Ancestor,
   positionOf,

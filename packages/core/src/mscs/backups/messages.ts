@@ -57,7 +57,7 @@ export const backupRequests = [
 ] as const;
 export type BackupRequest = z.infer<(typeof backupRequests)[number]>;
 
-/** What a staged restore has. `lastCommitAt` is null if the archive has no commit before its time. */
+/** The result of a staged restore. `lastCommitAt` is null if the archive has no commit before its time. */
 const restored = z.object({ lastCommitAt: time.nullable(), bytes: count });
 export type Restored = z.infer<typeof restored>;
 

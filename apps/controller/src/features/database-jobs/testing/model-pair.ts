@@ -79,7 +79,7 @@ export class ModelPair {
   lastBackupAt: number | null = null;
   isArchivingFailing = false;
   stanzas: { name: string; lastBackupAt: number }[] = [];
-  /** What each node finds when it compares itself with the source. Null if it cannot. */
+  /** Each node's comparison with the source. Null if it cannot compare. */
   comparison: Comparison | null = { findings: [], settings: {}, clients: null };
   features = [sourceComparisons];
   readonly #hasSource: boolean;

@@ -1,4 +1,4 @@
-/** What a node reads about a source and about itself, to decide whether the application would work the same on the pair. */
+/** The facts about a source and a node that decide whether the application would work the same on the pair. */
 import type { Source } from "../fields.ts";
 import type { DatabaseFinding } from "../messages.ts";
 
@@ -23,7 +23,7 @@ export interface SourceSession {
   isSuperuser: boolean;
 }
 
-/** What only the running source knows. A copy of its data has none of it. */
+/** The facts that only the running source has, and a copy of its data lacks. */
 export interface SourceServer {
   /** The versions with which it sorts. Null if it reports none, as with musl. */
   glibc: string | null;
@@ -74,7 +74,7 @@ interface SourceRole {
   password: "scram" | "md5" | "none" | null;
 }
 
-/** What the source and its copy have alike. */
+/** The facts that the source and its copy share. */
 export interface SourceData {
   /** The role postgres. Null if there is none. */
   admin: { isSuperuser: boolean; canLogIn: boolean } | null;
@@ -113,12 +113,12 @@ export interface MoveIn {
   server: SourceServer;
   data: SourceData;
   installation: Installation;
-  /** What the fleet file declares. */
+  /** As declared in the fleet file. */
   settings: Readonly<Record<string, string>>;
   clients: readonly string[];
 }
 
-/** What the fleet file must declare for the application to work as it does on the source. */
+/** The declarations that are needed for the application to work as it does on the source. */
 export interface CarryOver {
   /** They are added to the declared ones. */
   settings: Record<string, string>;

@@ -48,7 +48,7 @@ function moves({ source }: MoveIn, role: string): boolean {
   return role !== source.user && role !== "bulkhead_replication" && !isLeftBehind(source, "role", role);
 }
 
-/** Of the roles with MD5 passwords, those that the line would refuse. A line that Bulkhead cannot read may refuse any. */
+/** The roles with MD5 passwords that the line would refuse. A line that Bulkhead cannot read may refuse any. */
 function refusedBy(line: string, roles: readonly string[]): readonly string[] {
   const rule = readClientRule(line);
   if (typeof rule === "string") return /\sscram-sha-256(\s|$)/.test(line) ? roles : [];
