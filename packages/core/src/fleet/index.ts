@@ -1,5 +1,6 @@
 /** Code that both tiers share: names, a node's service, refusals and addresses. */
 
+export * from "./assert.ts";
 export * from "./bundle-guard.ts";
 export * from "./canonical.ts";
 export * from "./certificate.ts";
