@@ -5,7 +5,7 @@ export function assert(condition: unknown, expectation: string): asserts conditi
 }
 
 /** Returns a value that cannot be missing. */
-export function required<T>(value: T | null | undefined, name: string): T {
+export function present<T>(value: T | null | undefined, name: string): T {
   assert(value !== null && value !== undefined, `${name} exists`);
   return value;
 }
