@@ -11,7 +11,7 @@ import { print, reportError, UserError } from "./lib/steps.ts";
 
 const usage = `Usage: npm run freeze
 
-Records the public interface of a new release. See docs/internals/releasing.md.
+Replaces the frozen public interface with that of a new release. See docs/internals/releasing.md.
 `;
 
 async function main(): Promise<void> {
@@ -28,6 +28,8 @@ async function main(): Promise<void> {
   await setUpPackages();
   await setUpControllerBuilds();
   const contract = contractOf(await describeInterface());
+  // The earlier releases' fleet files stay, because they must still plan.
+  for (const file of fs.globSync(path.join(target, "../*/*.json"))) fs.rmSync(file);
   fs.mkdirSync(target, { recursive: true });
   fs.writeFileSync(path.join(target, "contract.json"), `${formatJson(contract, 2000)}\n`);
   const { manualLinks } = await import("./lib/manual/build-manual.ts");

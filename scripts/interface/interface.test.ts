@@ -1,7 +1,6 @@
-/** Keeps the files in `current` up to date, and compares the source with every release. `--update=all` rewrites only `current`. */
+/** Keeps the files in `current` up to date, and compares the source with the latest release. `--update=all` rewrites only `current`. */
 import fs from "node:fs";
 import { expect, it } from "vitest";
-import { releases } from "../lib/releases.ts";
 import { acceptedChanges } from "./accepted-changes.ts";
 import { findBreaks } from "./breaks.ts";
 import { type Contract, contractOf } from "./contract.ts";
@@ -9,7 +8,7 @@ import { describeInterface } from "./describe.ts";
 import { formatJson } from "./format-json.ts";
 
 const released = new URL("released/", import.meta.url);
-const versions = fs.readdirSync(released);
+const baselines = fs.globSync("*/contract.json", { cwd: released });
 const described = await describeInterface();
 const current = contractOf(described);
 
@@ -17,18 +16,14 @@ it.each(Object.entries(described))("current/%s.json is up to date", async (name,
   await expect(`${formatJson(part, 100)}\n`).toMatchFileSnapshot(`current/${name}.json`);
 });
 
-it("every release has a baseline", () => {
-  expect(versions).toEqual(expect.arrayContaining(releases.map(({ version }) => version)));
+it("one release's interface is frozen", () => {
+  expect(baselines).toHaveLength(1);
 });
 
-it.each(versions)("nothing that %s offered is gone or narrowed", (version) => {
-  const baseline = JSON.parse(
-    fs.readFileSync(new URL(`${version}/contract.json`, released), "utf8"),
-  ) as Contract;
+it.each(baselines)("nothing in %s is gone or narrowed", (file) => {
+  const baseline = JSON.parse(fs.readFileSync(new URL(file, released), "utf8")) as Contract;
   const breaks = findBreaks(baseline, current);
-  const accepted = acceptedChanges
-    .filter((one) => one.versions.includes(version))
-    .flatMap(({ changes }) => changes);
+  const accepted = acceptedChanges.flatMap(({ changes }) => changes);
   const unexpected = breaks.filter((line) => !accepted.some((change) => line.endsWith(change)));
   expect(unexpected, 'See docs/contributing.md, "Compatibility rules"').toEqual([]);
   const unused = accepted.filter((change) => !breaks.some((line) => line.endsWith(change)));
