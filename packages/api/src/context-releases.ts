@@ -1,6 +1,6 @@
 /** Releases of a front cluster's application, which are jobs. See docs/guides/releases.md. */
 import type { Refusal } from "@bulkhead/core/fleet";
-import type { ReleasePlan, ReleaseRequest } from "@bulkhead/core/patching";
+import type { ReleasePlan, ReleaseRequest } from "@bulkhead/core/releases";
 import type { Actor, Missing } from "./context.ts";
 
 /** The part of a job's view that only releases have. Its steps are "Migration", one per host, and after a failure "Undo HOST". */

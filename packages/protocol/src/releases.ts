@@ -1,5 +1,5 @@
 /** The messages of releases: a call of the admin's script, and the version that a host reports. */
-import { versionPattern } from "@bulkhead/core/patching/release-request";
+import { versionPattern } from "@bulkhead/core/releases/request";
 import { name } from "@bulkhead/core/schema";
 import * as z from "zod";
 

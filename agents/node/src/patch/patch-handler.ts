@@ -1,8 +1,8 @@
 /** Handles the `patch.*` commands. Each is safe to repeat: an update is named by its ID, and a reboot by the boot that it ends. */
 import { join } from "node:path";
 import { errorText, shellWord } from "@bulkhead/core/fleet";
-import { releaseScript } from "@bulkhead/core/patching/release-request";
 import { updateUnit } from "@bulkhead/core/patching/request";
+import { releaseScript } from "@bulkhead/core/releases/request";
 import { type CommandResult, type PatchReport, releaseCall, type SystemFacts } from "@bulkhead/protocol";
 import { createSerialQueue, type RunCommand } from "@bulkhead/runtime";
 import type { NodePaths } from "../base/paths.ts";

@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
-import { releaseScript } from "@bulkhead/core/patching/release-request";
+import { releaseScript } from "@bulkhead/core/releases/request";
 import type { ReleaseCall } from "@bulkhead/protocol";
 import { installedFile, readInstalled } from "../base/installed-version.ts";
 import type { NodePaths } from "../base/paths.ts";

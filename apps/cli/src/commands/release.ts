@@ -3,13 +3,8 @@
 import type { JobView, ReleaseOutput } from "@bulkhead/api";
 import { shellWord } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
-import type { ReleasePlan } from "@bulkhead/core/patching";
-import {
-  releaseDefaults,
-  releaseScript,
-  versionHint,
-  versionPattern,
-} from "@bulkhead/core/patching/release-request";
+import type { ReleasePlan } from "@bulkhead/core/releases";
+import { releaseDefaults, releaseScript, versionHint, versionPattern } from "@bulkhead/core/releases/request";
 import { type Command, InvalidArgumentError } from "commander";
 import { parseDuration } from "../option-values.ts";
 import { print, refusalText, table } from "../output.ts";

@@ -2,7 +2,7 @@
 
 import { differsFromCluster, type WlbsCluster } from "@bulkhead/api/conditions";
 import { shellWord } from "@bulkhead/core/fleet";
-import { releaseScript, versionHint, versionPattern } from "@bulkhead/core/patching/release-request";
+import { releaseScript, versionHint, versionPattern } from "@bulkhead/core/releases/request";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { TextField } from "@bulkhead/ui/field.tsx";
 import { useMutation } from "@tanstack/react-query";

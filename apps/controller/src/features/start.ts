@@ -7,16 +7,13 @@ import type { Base } from "../base/feature.ts";
 import { RunningFeatures } from "../base/running-features.ts";
 import { startAgentUpdates } from "./agent-updates/feature.ts";
 import { startAudit } from "./audit/feature.ts";
-import { startBackups } from "./backups/feature.ts";
+import { startClusterEvents } from "./cluster-events/feature.ts";
 import { startCommands } from "./commands/feature.ts";
 import { startControllers } from "./controllers/feature.ts";
 import type { ControllerRegistry } from "./controllers/registry.ts";
-import { startDatabaseJobs } from "./database-jobs/feature.ts";
-import { startDatabases } from "./databases/feature.ts";
 import { startDeployments } from "./deployments/feature.ts";
 import { startDoctor } from "./doctor/feature.ts";
 import { startDrills } from "./drills/feature.ts";
-import { startHistory } from "./history/feature.ts";
 import { startHousekeeping } from "./housekeeping/feature.ts";
 import { startIncidents } from "./incidents/feature.ts";
 import { startJobs } from "./jobs/feature.ts";
@@ -29,6 +26,8 @@ import { type NotificationsFeature, startNotifications } from "./notifications/f
 import { startPatching } from "./patching/feature.ts";
 import { type PeopleFeature, startPeople } from "./people/feature.ts";
 import { startPools } from "./pools/feature.ts";
+import { startPostgresql } from "./postgresql/feature.ts";
+import { startReleases } from "./releases/feature.ts";
 import { startSecrets } from "./secrets/feature.ts";
 import { startServiceHistory } from "./service-history/feature.ts";
 import { startServices } from "./services/feature.ts";
@@ -56,7 +55,6 @@ export async function startFeatures(
   const services = all.add(await startServices(base, { nodes }), "services");
   const serviceHistory = all.add(startServiceHistory(base, { nodes, services }), "service-history");
   const pools = all.add(startPools(base, { nodes, services }), "pools");
-  const backups = all.add(startBackups(base, { nodes, services }), "backups");
   const controllers = all.add(startControllers(base, { nodes, roster }), "controllers");
   all.add(startHousekeeping(base), "housekeeping");
   const jobs = all.add(startJobs(base), "jobs");
@@ -66,7 +64,7 @@ export async function startFeatures(
   );
   const keyRotation = all.add(await startKeyRotation(base, { nodes, jobs, deployments }), "key-rotation");
   const agentUpdates = all.add(await startAgentUpdates(base, { nodes, jobs }), "agent-updates");
-  const history = all.add(await startHistory(base, { nodes }), "history");
+  const clusterEvents = all.add(await startClusterEvents(base, { nodes }), "cluster-events");
   const maintenance = all.add(await startMaintenance(base, { nodes }), "maintenance");
   const problems = () => all.problems();
   const status = all.add(
@@ -77,21 +75,25 @@ export async function startFeatures(
       deployments,
       keyRotation,
       agentUpdates,
-      history,
+      clusterEvents,
       maintenance,
       pools,
-      backups,
       problems,
     }),
     "status",
   );
   const commands = all.add(
-    await startCommands(base, { people, nodes, jobs, services, serviceHistory, pools, keyRotation, history }),
+    await startCommands(base, {
+      people,
+      nodes,
+      jobs,
+      services,
+      serviceHistory,
+      pools,
+      keyRotation,
+      clusterEvents,
+    }),
     "commands",
-  );
-  all.add(
-    startDatabases(base, { secrets, nodes, services, jobs, deployments, status, commands }),
-    "databases",
   );
   all.add(startKeepalivedSwitch(base, { nodes, jobs }), "keepalived-switch");
   const patching = all.add(
@@ -107,14 +109,31 @@ export async function startFeatures(
     }),
     "patching",
   );
-  all.add(startDrills(base, { people, services, history, maintenance, patching }), "drills");
-  all.add(
-    await startDatabaseJobs(base, { nodes, jobs, backups, maintenance, status, commands }),
-    "database-jobs",
+  all.add(await startReleases(base, { status, patching }), "releases");
+  all.add(startDrills(base, { people, services, clusterEvents, maintenance, patching }), "drills");
+  const postgresql = all.add(
+    await startPostgresql(base, {
+      secrets,
+      nodes,
+      services,
+      jobs,
+      deployments,
+      maintenance,
+      status,
+      commands,
+    }),
+    "postgresql",
   );
   const audit = all.add(await startAudit(base, { people, status }), "audit");
   const incidents = all.add(
-    await startIncidents(base, { services, serviceHistory, history, deployments, agentUpdates, status }),
+    await startIncidents(base, {
+      services,
+      serviceHistory,
+      clusterEvents,
+      deployments,
+      agentUpdates,
+      status,
+    }),
     "incidents",
   );
   const notifications = all.add(await startNotifications(base, { incidents }), "notifications");
@@ -131,9 +150,9 @@ export async function startFeatures(
       status,
       commands,
       notifications,
-      history,
+      clusterEvents,
       pools,
-      backups,
+      postgresql,
     }),
     "doctor",
   );

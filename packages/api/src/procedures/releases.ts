@@ -1,5 +1,5 @@
 /** `releases.*`: new versions of a front cluster's application. Follow and cancel them with `jobs.*`. */
-import { releaseDefaults, versionHint, versionPattern } from "@bulkhead/core/patching/release-request";
+import { releaseDefaults, versionHint, versionPattern } from "@bulkhead/core/releases/request";
 import * as z from "zod";
 import { idInput, nameInput } from "../inputs.ts";
 import { needs, notFound, router } from "../trpc.ts";

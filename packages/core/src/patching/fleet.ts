@@ -26,7 +26,7 @@ import {
   workerViewOf,
 } from "../services/index.ts";
 import type { HostState, WlbsPolicy } from "../wlbs/index.ts";
-import type { Installed } from "./releases/request.ts";
+import type { Installed } from "./request.ts";
 
 /**
  * `out`: a stopped host, or a paused node without groups. `holding`: a paused node that keeps its groups. `unknown`: not reporting, or

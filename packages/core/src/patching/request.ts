@@ -103,3 +103,12 @@ export function patchCommand(request: PatchRequest): string {
     ...timeout("health"),
   ].join(" ");
 }
+
+/** A host's record of its application's version. */
+export interface Installed {
+  cluster: string;
+  /** The last version whose installation succeeded. */
+  version: string | null;
+  /** A later installation that is running, has failed or was interrupted. */
+  unfinished: string | null;
+}

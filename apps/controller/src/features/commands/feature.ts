@@ -3,7 +3,7 @@
 import type { Services } from "@bulkhead/api";
 import type { MscsPolicy, ValidationTest } from "@bulkhead/core/mscs";
 import type { Base, Feature } from "../../base/feature.ts";
-import type { HistoryFeature } from "../history/feature.ts";
+import type { ClusterEventsFeature } from "../cluster-events/feature.ts";
 import type { JobsFeature } from "../jobs/feature.ts";
 import type { KeyRotationFeature } from "../key-rotation/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
@@ -34,7 +34,7 @@ interface Uses {
   serviceHistory: ServiceHistoryFeature;
   pools: PoolsFeature;
   keyRotation: KeyRotationFeature;
-  history: HistoryFeature;
+  clusterEvents: ClusterEventsFeature;
 }
 
 export async function startCommands(
@@ -47,12 +47,12 @@ export async function startCommands(
     serviceHistory: { periods },
     pools,
     keyRotation,
-    history,
+    clusterEvents,
   }: Uses,
 ): Promise<CommandsFeature> {
   await closeOpenRequests(base.db, base.clock);
   const stop = new AbortController();
-  const { operations: acts, failovers: book, reviews } = history;
+  const { operations: acts, failovers: book, reviews } = clusterEvents;
   const guards: CommandGuard[] = [];
   const pairOptions = {
     ...base,

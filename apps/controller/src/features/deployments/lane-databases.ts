@@ -1,4 +1,4 @@
-/** The end of a pair's lane: its databases load their new settings, and restart if they must. The feature `databases` does that. */
+/** The end of a pair's lane: its databases load their new settings, and restart if they must. The feature `postgresql` does that. */
 import type { WatchResult } from "@bulkhead/core/deployments";
 import { getOwn, isSameJson, type Message, paragraph, render, verbatim } from "@bulkhead/core/fleet";
 import {

@@ -60,14 +60,14 @@ export class RiskCollector {
     ]);
     const own = selection.hasController ? await this.#controllerRisks(warnings.value ?? []) : [];
     // Read last, because an inspection takes seconds.
-    const [fleet, tests] = [this.fleetOf(caller), sources.history.proofs.fenceTests()];
+    const [fleet, tests] = [this.fleetOf(caller), sources.clusterEvents.proofs.fenceTests()];
     const risks = [
       ...fleet.problems.map(problemRisk),
       ...inspections.flatMap(({ value }) => value),
       ...targets.flatMap(({ place, members }) => [
         ...warningsOf(place, members, warnings.value),
         ...liveRisks(fleet, members, tests),
-        ...sources.backups.proofRisks(place.name),
+        ...sources.postgresql.backups.proofRisks(place.name),
       ]),
       ...own,
     ];

@@ -28,7 +28,7 @@ export async function inspectMembers(sources: Sources, members: readonly Member[
 async function inspectDatabases(sources: Sources, [first]: readonly Member[]): Promise<Risk[]> {
   if (first === undefined) return [];
   const { place } = first;
-  return [...(await inspectPools(sources, place)), ...(await sources.backups.inspect(place.name))];
+  return [...(await inspectPools(sources, place)), ...(await sources.postgresql.backups.inspect(place.name))];
 }
 
 /** Changes whenever an earlier inspection no longer describes the machines. */

@@ -2,8 +2,8 @@
 import { poolRisks, type Risk, type ServerSessions } from "@bulkhead/core/doctor";
 import { poolAddresses } from "@bulkhead/core/pools";
 import type { Place } from "@bulkhead/core/problems";
-import { deployedDatabases, stateOf, targetOf } from "../databases/catalog.ts";
 import { askDatabase } from "../nodes/ask-database.ts";
+import { deployedDatabases, stateOf, targetOf } from "../postgresql/catalog.ts";
 import type { Sources } from "./sources.ts";
 
 const timeoutMs = 10_000;

@@ -1,13 +1,13 @@
 /** Everything that the readiness report is collected from. */
 
 import type { Base } from "../../base/feature.ts";
-import type { BackupsFeature } from "../backups/feature.ts";
+import type { ClusterEventsFeature } from "../cluster-events/feature.ts";
 import type { CommandsFeature } from "../commands/feature.ts";
 import type { ControllersFeature } from "../controllers/feature.ts";
-import type { HistoryFeature } from "../history/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
 import type { NotificationsFeature } from "../notifications/feature.ts";
 import type { PoolsFeature } from "../pools/feature.ts";
+import type { PostgresqlFeature } from "../postgresql/feature.ts";
 import type { SecretsFeature } from "../secrets/feature.ts";
 import type { StatusFeature } from "../status/feature.ts";
 
@@ -19,9 +19,9 @@ export interface Uses {
   status: StatusFeature;
   commands: CommandsFeature;
   notifications: NotificationsFeature;
-  history: HistoryFeature;
+  clusterEvents: ClusterEventsFeature;
   pools: PoolsFeature;
-  backups: BackupsFeature;
+  postgresql: PostgresqlFeature;
 }
 
 export type Sources = Omit<Base, "secrets"> & Uses;

@@ -7,7 +7,7 @@ import {
 } from "@bulkhead/core/drills";
 import { type FenceReport, peerOf } from "@bulkhead/core/mscs";
 import type { NodePolicy } from "@bulkhead/core/plan";
-import type { Proofs } from "../history/proofs.ts";
+import type { Proofs } from "../cluster-events/proofs.ts";
 import type { StepResult } from "../jobs/job-kind.ts";
 import {
   type MachineStep,

@@ -4,7 +4,7 @@ import type { MaintenanceWindow } from "@bulkhead/core/incidents";
 import { pairTimeLimits } from "@bulkhead/core/mscs";
 import type { Base, Feature } from "../../base/feature.ts";
 import { registerReport } from "../../base/report-route.ts";
-import type { HistoryFeature } from "../history/feature.ts";
+import type { ClusterEventsFeature } from "../cluster-events/feature.ts";
 import type { JobRunner } from "../jobs/job-runner.ts";
 import type { MaintenanceFeature } from "../maintenance/feature.ts";
 import type { PatchingFeature } from "../patching/feature.ts";
@@ -19,14 +19,14 @@ import { drillDataOf } from "./stored-drill.ts";
 interface Uses {
   people: PeopleFeature;
   services: ServicesFeature;
-  history: HistoryFeature;
+  clusterEvents: ClusterEventsFeature;
   maintenance: MaintenanceFeature;
   patching: PatchingFeature;
 }
 
 export function startDrills(
   base: Base,
-  { people, services: { outside, observers }, history: { proofs }, maintenance, patching }: Uses,
+  { people, services: { outside, observers }, clusterEvents: { proofs }, maintenance, patching }: Uses,
 ): Feature {
   const options = { ...patching.runs, ...base, outside, observers, proofs };
   options.runner.register(new DrillJob(options));

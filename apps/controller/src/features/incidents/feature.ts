@@ -4,8 +4,8 @@ import { isServed, type Service } from "@bulkhead/core/services";
 import type { Base, Feature } from "../../base/feature.ts";
 import { Hook } from "../../base/hook.ts";
 import type { AgentUpdatesFeature } from "../agent-updates/feature.ts";
+import type { ClusterEventsFeature } from "../cluster-events/feature.ts";
 import type { DeploymentsFeature } from "../deployments/feature.ts";
-import type { HistoryFeature } from "../history/feature.ts";
 import type { ServiceHistoryFeature } from "../service-history/feature.ts";
 import type { ServicesFeature } from "../services/feature.ts";
 import type { StatusFeature } from "../status/feature.ts";
@@ -23,7 +23,7 @@ export interface IncidentsFeature extends Feature {
 interface Uses {
   services: ServicesFeature;
   serviceHistory: ServiceHistoryFeature;
-  history: HistoryFeature;
+  clusterEvents: ClusterEventsFeature;
   deployments: DeploymentsFeature;
   agentUpdates: AgentUpdatesFeature;
   status: StatusFeature;
@@ -31,14 +31,14 @@ interface Uses {
 
 export async function startIncidents(
   base: Base,
-  { services, serviceHistory, history, deployments, agentUpdates, status }: Uses,
+  { services, serviceHistory, clusterEvents, deployments, agentUpdates, status }: Uses,
 ): Promise<IncidentsFeature> {
   const onChange = new Hook<[]>();
   const snapshot = () => status.snapshots.now();
   const summaries = new Summaries({
     ...base,
     periods: serviceHistory.periods,
-    failovers: history.failovers,
+    failovers: clusterEvents.failovers,
     snapshot: () => status.snapshots.latest(),
   });
   const watch = new IncidentWatch({

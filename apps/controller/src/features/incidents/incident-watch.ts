@@ -19,7 +19,7 @@ import type { Db } from "@bulkhead/db";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { systemEvent } from "../../base/audit-events.ts";
 import { Mutex } from "../../base/mutex.ts";
-import { retentionMs } from "../history/failover-history.ts";
+import { retentionMs } from "../cluster-events/failover-history.ts";
 
 /** Nodes need time to reconnect after the controller starts. Until then, the state of the fleet is unknown. */
 const startupMs = 15_000;

@@ -12,7 +12,7 @@ import {
 import { problemsOf } from "@bulkhead/core/problems";
 import { linksOf, type Service } from "@bulkhead/core/services";
 import type { Base } from "../../base/feature.ts";
-import type { FailoverHistory } from "../history/failover-history.ts";
+import type { FailoverHistory } from "../cluster-events/failover-history.ts";
 import type { PeriodLog } from "../service-history/period-log.ts";
 import { auditEventsOf } from "./audit-events.ts";
 

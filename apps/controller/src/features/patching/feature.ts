@@ -1,4 +1,4 @@
-/** Patch runs, releases, and maintenance of one machine. Core decides every step; see docs/guides/patching.md. */
+/** Patch runs, and maintenance of one machine. Core decides every step; see docs/guides/patching.md. */
 
 import { refuseTaking } from "@bulkhead/core/patching";
 import type { Base, Feature } from "../../base/feature.ts";
@@ -14,17 +14,15 @@ import type { StatusFeature } from "../status/feature.ts";
 import { Halts } from "./halts.ts";
 import { patchFleet } from "./live-state.ts";
 import type { MachineStepOptions } from "./machine-step.ts";
+import type { NewRunOptions } from "./new-run.ts";
 import { PatchJob } from "./patch-job.ts";
-import { ReleaseJob } from "./releases/release-job.ts";
-import { releaseService } from "./releases/service.ts";
-import { loadVersions, versionProblems } from "./releases/versions.ts";
 import { patchService } from "./service.ts";
 import { patchKinds } from "./stored-run.ts";
 import { jobWindows } from "./windows.ts";
 
 export interface PatchingFeature extends Feature {
-  /** For drills, which take machines in the same way. */
-  runs: MachineStepOptions & { halts: Halts; starts: Mutex };
+  /** For drills and releases, which take machines in the same way. */
+  runs: MachineStepOptions & NewRunOptions & { halts: Halts };
 }
 
 interface Uses {
@@ -47,7 +45,7 @@ export async function startPatching(
     serviceHistory: { periods },
     jobs: { runner },
     maintenance,
-    status: { snapshots, versions },
+    status: { snapshots },
     commands,
   }: Uses,
 ): Promise<PatchingFeature> {
@@ -63,14 +61,12 @@ export async function startPatching(
   // Two requests for the same machine must not both pass the plan.
   const runs = { ...options, halts, starts: new Mutex() };
   for (const kind of patchKinds) runner.register(new PatchJob(kind, runs));
-  await loadVersions(base.db, versions);
-  runner.register(new ReleaseJob({ ...runs, versions }));
   maintenance.addWindows(() => jobWindows(runner, base.clock.nowMs()));
-  const services = { patch: patchService(runs), releases: releaseService({ ...runs, versions }) };
+  const services = { patch: patchService(runs) };
   return {
     runs,
     services: () => services,
     tick: () => halts.check(),
-    problems: () => [...halts.problems(), ...versionProblems(options, versions)],
+    problems: () => halts.problems(),
   };
 }

@@ -8,10 +8,10 @@ import {
   type Machine,
   type PatchSettings,
   type Progress,
-  type ReleaseRequest,
   type RunState,
 } from "@bulkhead/core/patching";
 import type { FixAction } from "@bulkhead/core/problems";
+import { type ReleaseRequest } from "@bulkhead/core/releases";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import { say } from "./messages.ts";
 

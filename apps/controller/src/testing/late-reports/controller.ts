@@ -10,17 +10,18 @@ import { Failures } from "../../base/failures.ts";
 import type { Base } from "../../base/feature.ts";
 import { LiveFleet } from "../../base/reports/live-fleet.ts";
 import { RunningFeatures } from "../../base/running-features.ts";
+import { startClusterEvents } from "../../features/cluster-events/feature.ts";
 import { startCommands } from "../../features/commands/feature.ts";
 import { Delivery } from "../../features/deployments/delivery.ts";
 import { LaneRun } from "../../features/deployments/lane-run.ts";
 import { startDrills } from "../../features/drills/feature.ts";
-import { startHistory } from "../../features/history/feature.ts";
 import { startJobs } from "../../features/jobs/feature.ts";
 import { newJob } from "../../features/jobs/job-kind.ts";
 import { RunningJob } from "../../features/jobs/running-job.ts";
 import { Confirmations } from "../../features/nodes/confirmations.ts";
 import { SafetyCheck } from "../../features/nodes/safety-check.ts";
 import { startPatching } from "../../features/patching/feature.ts";
+import { startReleases } from "../../features/releases/feature.ts";
 import { startServices } from "../../features/services/feature.ts";
 import { startStatus } from "../../features/status/feature.ts";
 import { addressOf, nodeNames } from "../fleet-file.ts";
@@ -126,7 +127,6 @@ export async function startModelController(
     secrets: { namedSecrets: { valuesOn: () => [], withoutLiterals: (_: null, part: object) => part } },
     serviceHistory: { periods: { around: async () => [], recorded: async () => new Map() } },
     pools: { support: () => "no-pools", withNames: (act: object) => act },
-    backups: { isExpected: () => false, withBackups: (services: object) => services },
     deployments: { rollouts: { isBusy: () => false } },
     keyRotation: { rotations: { view: nothing } },
     agentUpdates: { updates: { view: nothing } },
@@ -135,11 +135,12 @@ export async function startModelController(
   };
   const services = all.add(await startServices(base, stub(uses)));
   const jobs = all.add(startJobs(base));
-  const history = all.add(await startHistory(base, stub(uses)));
-  const earlier = { ...uses, services, jobs, history };
+  const clusterEvents = all.add(await startClusterEvents(base, stub(uses)));
+  const earlier = { ...uses, services, jobs, clusterEvents };
   const status = all.add(startStatus(base, stub(earlier)));
   const commands = all.add(await startCommands(base, stub(earlier)));
   const patching = all.add(await startPatching(base, stub({ ...earlier, status, commands })));
+  all.add(await startReleases(base, { status, patching }));
   all.add(startDrills(base, stub({ ...earlier, patching })));
   all.startTicking(base);
 

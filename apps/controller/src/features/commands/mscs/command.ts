@@ -1,6 +1,6 @@
 /**
  * `mscs.command` sends a command to a pair and waits for the node's first response. The attempt is audited before anything is sent.
- * The result is audited when a node reports it (`features/history/operation-log.ts`).
+ * The result is audited when a node reports it (`features/cluster-events/operation-log.ts`).
  */
 
 import { randomUUID } from "node:crypto";

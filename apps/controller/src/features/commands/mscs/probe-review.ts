@@ -8,7 +8,7 @@ import {
   type Service,
   serviceSentence,
 } from "@bulkhead/core/services";
-import type { Review } from "../../history/operation-reviews.ts";
+import type { Review } from "../../cluster-events/operation-reviews.ts";
 import { firstOf } from "./first-of.ts";
 import type { MscsServiceOptions } from "./pairs.ts";
 

@@ -1,0 +1,56 @@
+/** Stores the record of each database whose backups Bulkhead takes. */
+import { type BackupRecord, type MscsGroup, newBackupRecord, stanzaOf } from "@bulkhead/core/mscs";
+import type { Base } from "../../../base/feature.ts";
+import { Mutex } from "../../../base/mutex.ts";
+
+const setting = "database-backups";
+
+/** Changes when the backups that were taken so far no longer count. */
+export function repositoryIdOf(pair: string, group: MscsGroup): string {
+  const { machine, directory, s3, encryptionKey } = group.backup ?? {};
+  return JSON.stringify([stanzaOf(pair, group), machine, directory, s3?.endpoint, s3?.bucket, encryptionKey]);
+}
+
+export class BackupRecords {
+  readonly #base: Pick<Base, "db" | "feed">;
+  readonly #writes = new Mutex();
+  /** By the service's ID. */
+  #records = new Map<string, BackupRecord>();
+
+  constructor(base: Pick<Base, "db" | "feed">) {
+    this.#base = base;
+  }
+
+  async open(): Promise<void> {
+    const stored = await this.#base.db.settings.get(setting);
+    this.#records = new Map(JSON.parse(stored ?? "[]") as [string, BackupRecord][]);
+  }
+
+  get(id: string, repository: string): BackupRecord {
+    const record = this.#records.get(id);
+    return record?.repository === repository ? record : newBackupRecord(repository);
+  }
+
+  update(id: string, repository: string, change: (record: BackupRecord) => BackupRecord): Promise<void> {
+    return this.#store((records) => records.set(id, change(this.get(id, repository))));
+  }
+
+  /** Forgets all others, because backups that are set up again later have a gap. */
+  async keepOnly(ids: readonly string[]): Promise<void> {
+    const others = [...this.#records.keys()].filter((id) => !ids.includes(id));
+    if (others.length === 0) return;
+    await this.#store((records) => {
+      for (const id of others) records.delete(id);
+    });
+  }
+
+  #store(change: (records: Map<string, BackupRecord>) => unknown): Promise<void> {
+    return this.#writes.run(async () => {
+      const next = new Map(this.#records);
+      change(next);
+      await this.#base.db.notes.set(setting, JSON.stringify([...next]));
+      this.#records = next;
+      this.#base.feed.notify();
+    });
+  }
+}

@@ -1,0 +1,61 @@
+/** Creates an application's user and database, or a user for a follower. */
+import { randomBytes, randomUUID } from "node:crypto";
+import type { Actor, CreatedDatabase } from "@bulkhead/api";
+import { type AuditEvent, requestedSuffix } from "@bulkhead/core/audit";
+import { createRefusal, type Refusal, render } from "@bulkhead/core/fleet";
+import { connectionUri } from "@bulkhead/core/mscs";
+import { secretMasker } from "@bulkhead/core/secrets";
+import { eventBy, refusalDetail } from "../../../base/audit-events.ts";
+import { refuse } from "../../jobs/job-events.ts";
+import { askDatabase } from "../../nodes/ask-database.ts";
+import { type Database, objectsOf, stateOf, targetOf } from "../catalog.ts";
+import { say } from "../messages.ts";
+import type { Sources } from "../sources.ts";
+
+/** Copying the template database can wait for a checkpoint. */
+const timeoutMs = 120_000;
+
+export async function createDatabase(
+  sources: Sources,
+  actor: Actor,
+  { database, name, isForReplication }: { database: Database; name: string; isForReplication: boolean },
+): Promise<CreatedDatabase | { refusals: Refusal[] }> {
+  const { db, clock, runner, readings } = sources;
+  const { id, pair, group } = database;
+  const requestId = randomUUID();
+  const event = (outcome: AuditEvent["outcome"], detail: object = {}): AuditEvent =>
+    eventBy(actor, {
+      at: clock.nowMs(),
+      action: "database.create",
+      object: { kind: "group", name: group.name },
+      outcome,
+      detail: { id: requestId, cluster: pair.cluster, name, isForReplication, ...detail },
+    });
+  const refusals = (text: Pick<Refusal, "message" | "reason" | "cure">): Refusal[] => [
+    createRefusal("B-database-job", objectsOf(database), text),
+  ];
+  const holder = runner.lockHolder({ clusters: [pair.cluster], nodes: [] });
+  if (holder?.kind === "database")
+    return await refuse(db, event("refused"), refusals(render(say("busy", id, holder))));
+  const { primary } = stateOf(sources, database);
+  if (primary === null) return await refuse(db, event("refused"), refusals(render(say("no-primary", id))));
+  // No login may exist that the audit log doesn't know of.
+  await db.audit.append({ ...event("done"), action: `database.create${requestedSuffix}` });
+  const password = randomBytes(18).toString("hex");
+  const request = { ask: "create", ...targetOf(database), name, isForReplication } as const;
+  const answer = await askDatabase(sources, { node: primary, timeoutMs, password }, request);
+  if (!answer.ok) {
+    const failed = refusals(
+      render(say("not-created", id, name, { why: answer.message, isUnknown: answer.code === "timeout" })),
+    );
+    await db.audit.append(event("failed", refusalDetail(failed)));
+    return { refusals: failed };
+  }
+  await db.audit.append(event("done"));
+  void readings.read(database);
+  const { loginError } = answer.value;
+  return {
+    uri: connectionUri(database, { database: isForReplication ? "postgres" : name, user: name, password }),
+    loginError: loginError && secretMasker([password])(loginError),
+  };
+}

@@ -1,0 +1,82 @@
+/** B-database: has both nodes' PostgreSQL check what a plan changes in a database's settings, clients and source. */
+import { createRefusal, groupBy, isSameJson, type Refusal, render } from "@bulkhead/core/fleet";
+import { type DeclaredChange, declaredChanges, type MscsPolicy, type Source } from "@bulkhead/core/mscs";
+import { type Plan, withoutEmptyGroups } from "@bulkhead/core/plan";
+import { secretMasker } from "@bulkhead/core/secrets";
+import { mscsPairs } from "../../../base/plan-clusters.ts";
+import { askDatabase } from "../../nodes/ask-database.ts";
+import { databaseIn, objectsOf, stateOf, targetOf } from "../catalog.ts";
+import { say } from "../messages.ts";
+import type { Sources } from "../sources.ts";
+
+/** A node creates and starts a scratch server, and may connect to the source. */
+const timeoutMs = 50_000;
+
+export async function checkDatabases(sources: Sources, plan: Plan): Promise<Refusal[]> {
+  const deployed = mscsPairs(sources.fleetCache.applied?.plan);
+  const checks = mscsPairs(plan).flatMap((pair) => {
+    const before = deployed.find(({ cluster }) => cluster === pair.cluster);
+    return declaredChanges(before, pair).map((change) => checkChange(sources, pair, change));
+  });
+  return (await Promise.all(checks)).flat();
+}
+
+async function checkChange(sources: Sources, pair: MscsPolicy, change: DeclaredChange): Promise<Refusal[]> {
+  const database = databaseIn(pair, change);
+  const source = hasNewSource(change, stateOf(sources, database).primary !== null) && change.resource.follow;
+  if (!source && change.names.length === 0 && isSameJson(change.before?.clients ?? [], change.clients))
+    return [];
+  const password = source ? sources.namedSecrets.resolve(source.password) : undefined;
+  const policy = withoutEmptyGroups(source ? pair : withoutSources(pair));
+  const request = { ask: "check", ...targetOf(change), policy } as const;
+  const answers = await Promise.all(
+    pair.nodes.map(async ({ node }) => ({
+      node,
+      answer: await askDatabase(sources, { node, timeoutMs, password }, request),
+    })),
+  );
+  const masked = password ? secretMasker([password]) : (text: string): string => text;
+  const refusal = (isError: boolean, text: Pick<Refusal, "message" | "reason" | "cure">): Refusal => ({
+    ...createRefusal("B-database", objectsOf(database), text),
+    severity: isError ? "error" : "warn",
+  });
+  const findings = answers.flatMap(({ node, answer }) =>
+    answer.ok ? answer.value.findings.map((finding) => ({ node, finding })) : [],
+  );
+  // Both nodes usually find the same.
+  const merged = [...groupBy(findings, ({ finding }) => JSON.stringify(finding)).values()].flatMap((same) =>
+    same.slice(0, 1).map(({ finding: { isError, message, fix } }) => {
+      const nodes = same.map(({ node }) => node);
+      const text = { message: masked(message), fix: masked(fix) };
+      return refusal(isError, render(say("finding", database.id, nodes, text)));
+    }),
+  );
+  const unchecked = answers.flatMap(({ node, answer }) =>
+    answer.ok ? [] : refusal(false, render(say("unchecked", database.id, node, answer.message))),
+  );
+  return [...merged, ...unchecked];
+}
+
+/** A source that is down, as it is after a cutover, must not block other changes, a new value of its password, or what the admin accepts. */
+function hasNewSource({ before, resource: { follow } }: DeclaredChange, hasPrimary: boolean): boolean {
+  const old = before?.resource.follow;
+  if (!follow || !old) return Boolean(follow);
+  const connectionOf = ({ willReindex: _reindex, leaveBehind: _left, ...connection }: Source): object =>
+    connection;
+  return !isSameJson(
+    connectionOf(hasPrimary ? { ...old, password: follow.password } : old),
+    connectionOf(follow),
+  );
+}
+
+function withoutSources(pair: MscsPolicy): MscsPolicy {
+  const groups = pair.groups.map((group) => ({
+    ...group,
+    resources: group.resources.map((resource) => {
+      if (resource.type !== "replicatedPostgresql") return resource;
+      const { follow: _source, ...rest } = resource;
+      return rest;
+    }),
+  }));
+  return { ...pair, groups };
+}

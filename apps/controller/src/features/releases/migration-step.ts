@@ -1,0 +1,76 @@
+/** The first step of a release: decides what it installs, checks all hosts again, and runs the migration. */
+import { type Message, paragraph } from "@bulkhead/core/fleet";
+import { reconnectMs } from "@bulkhead/core/patching";
+import { advanceMigration, isCatchUp, sayRelease } from "@bulkhead/core/releases";
+import type { JobStepRow } from "@bulkhead/db";
+import type { Job, StepResult } from "../jobs/job-kind.ts";
+import { machineOf } from "../patching/live-state.ts";
+import { type MachineStepOptions, pollMs, refuseActor, statuses } from "../patching/machine-step.ts";
+import { say } from "../patching/messages.ts";
+import { ScriptCall } from "./script-calls.ts";
+import { planNow, type ReleaseOptions } from "./service.ts";
+import { migrationDataOf, requestOf } from "./stored-release.ts";
+
+type Options = MachineStepOptions & ReleaseOptions;
+
+export async function runMigration(options: Options, job: Job, step: JobStepRow): Promise<StepResult> {
+  const { row } = job;
+  const refusal = migrationDataOf(row).target ? null : await prepare(options, job, step);
+  if (refusal) return { state: "refused", message: refusal };
+  const { target, node = "", dueAt = 0 } = migrationDataOf(row);
+  if (!target || isCatchUp(target)) return { state: "skipped", message: sayRelease("no-migration") };
+  const request = requestOf(row);
+  const call = new ScriptCall(options, step, node);
+  const limitMs = request.updateTimeoutS * 1000;
+  const watchedSince = options.clock.nowMs();
+  // After a restart of the controller, the node needs time to reconnect.
+  let hasAnswered = false;
+  let refused: Message | null = null;
+  for (;;) {
+    const report = await call.read();
+    const now = options.clock.nowMs();
+    const { hasBegun = false } = migrationDataOf(row);
+    hasAnswered ||= report !== null;
+    const isInformed = hasAnswered || now >= watchedSince + reconnectMs;
+    const decision = advanceMigration({
+      node,
+      report,
+      hasBegun,
+      refusal: refused,
+      limitMs,
+      isCanceled: isInformed && row.canceledBy !== null,
+      isOverdue: isInformed && now >= dueAt + limitMs,
+    });
+    if (decision.kind === "end") return { state: decision.state, message: decision.message };
+    if (report?.state === "running" && !hasBegun)
+      await job.updateStep(step, { data: { ...migrationDataOf(row), hasBegun: true } });
+    if (decision.kind === "send") {
+      const previous = target.current ?? machineOf(options, node)?.installed?.version ?? target.from;
+      const answer = await call.start({ ...request, phase: "migrate", version: target.version, previous });
+      if (answer.outcome === "refused") refused = answer.message;
+    } else statuses.set(step, decision);
+    await job.until(() => false, { withinMs: pollMs, ignoresCancel: true });
+  }
+}
+
+/** Stores the target, or returns why the release cannot begin. A refusal gets time to pass, because the agents may be reconnecting. */
+async function prepare(options: Options, job: Job, step: JobStepRow): Promise<Message | null> {
+  const { clock } = options;
+  const request = requestOf(job.row);
+  const deadline = clock.nowMs() + reconnectMs;
+  const notAllowed = await refuseActor(options, { job, step }, request.cluster);
+  if (notAllowed) return notAllowed;
+  for (;;) {
+    const { version, current, migrationHost, refusals } = await planNow(options, request, null);
+    if (version !== null && refusals.length === 0) {
+      const target = { version, current, from: request.from };
+      const host = migrationHost !== null && { node: migrationHost, dueAt: clock.nowMs() };
+      await job.updateStep(step, { data: { ...migrationDataOf(job.row), target, ...host } });
+      return null;
+    }
+    const text = paragraph(...refusals.map((each) => say("refused", each)));
+    if (version === null || clock.nowMs() >= deadline) return text;
+    statuses.set(step, { text, isBlocked: true });
+    await job.until(() => false, { withinMs: pollMs });
+  }
+}

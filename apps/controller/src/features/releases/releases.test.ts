@@ -1,0 +1,199 @@
+/** Releases on a real controller and database, with simulated agents. Each case continues from the versions of the one before. */
+import type { FleetSnapshot, JobView, ReleaseOutput } from "@bulkhead/api";
+import type { ReleasePlan } from "@bulkhead/core/releases";
+import { startTestServer, type TestDatabase, type TestServer } from "@bulkhead/db/testing/database";
+import type { ReleaseCall } from "@bulkhead/protocol";
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from "vitest";
+import { JobSimulation } from "../jobs/testing/job-simulation.ts";
+import { members } from "../jobs/testing/simulated-fleet.ts";
+
+vi.setConfig({ testTimeout: 180_000, hookTimeout: 180_000 });
+let server: TestServer;
+let database: TestDatabase;
+let fleet: JobSimulation;
+/** For example "install 2 web-1". */
+let calls: string[];
+/** The calls that exit with an error, and those that leave the probe failing. */
+let [failing, breaking]: [string[], string[]] = [[], []];
+
+function script({ phase, version, node }: ReleaseCall): "done" | "failed" {
+  const call = `${phase} ${version} ${node}`;
+  const machine = fleet.machine(node);
+  calls.push(call);
+  if (phase === "install" && !machine.isStopped) fleet.violations.push(`${call} without a drain`);
+  if (phase === "install") machine.isBroken = breaking.includes(call);
+  return failing.includes(call) ? "failed" : "done";
+}
+
+beforeAll(async () => {
+  server = await startTestServer();
+  database = await server.fresh();
+  fleet = new JobSimulation(database);
+  await fleet.open();
+  fleet.approvals.add({ work: "patch", nodes: [...members.web, ...members.shop] });
+});
+afterAll(async () => {
+  await fleet.close();
+  await database.close();
+  await server.stop();
+});
+beforeEach(() => {
+  [calls, failing, breaking] = [[], [], []];
+  for (const machine of fleet.machines.values()) machine.script = script;
+});
+afterEach(() => expect(fleet.violations).toEqual([]));
+
+async function start(version: string | null, more: object = {}): Promise<string> {
+  const { data, message } = await fleet.rig.mutate<JobView>("releases.start", {
+    cluster: "web",
+    version,
+    ...more,
+  });
+  expect(message).toBe("");
+  return data.id;
+}
+
+const job = async (id: string): Promise<JobView> => (await fleet.rig.query<JobView>("jobs.get", { id })).data;
+
+async function ended(id: string): Promise<JobView> {
+  await fleet.until(async () => expect((await job(id)).state).not.toBe("running"));
+  return await job(id);
+}
+
+/** Returns within a second of the call. */
+async function untilCalled(call: string): Promise<void> {
+  for (let left = 900; left > 0 && !calls.includes(call); left--) await fleet.pass(1);
+  expect(calls).toContain(call);
+}
+
+const release = async (version: string | null, more?: object): Promise<JobView> =>
+  ended(await start(version, more));
+const snapshot = async (): Promise<FleetSnapshot> =>
+  (await fleet.rig.query<FleetSnapshot>("fleet.snapshot")).data;
+
+async function problems(): Promise<string[]> {
+  const all = (await snapshot()).problems;
+  return all
+    .filter(({ code }) => code === "version-differs" || code === "patch-halted")
+    .map(({ message }) => message);
+}
+
+async function expectAllServing(version: string): Promise<void> {
+  const cluster = (await snapshot()).wlbs.find(({ name }) => name === "web");
+  expect(cluster?.version).toBe(version);
+  expect(cluster?.hosts.map((host) => [host.version, host.unfinishedVersion])).toEqual([
+    [version, undefined],
+    [version, undefined],
+  ]);
+  expect(members.web.filter((name) => !fleet.machine(name).isWorking)).toEqual([]);
+  expect(await problems()).toEqual([]);
+}
+
+it("refuses bad versions, a catch-up without a version, and a missing script", async () => {
+  const refusals = async (version: string | null): Promise<unknown> =>
+    (await fleet.rig.mutate<ReleasePlan>("releases.plan", { cluster: "WEB", version })).data.refusals;
+  for (const version of ["", "-rf", "a\nb", "x".repeat(129), 1.1])
+    expect((await fleet.rig.mutate("releases.start", { cluster: "web", version })).status).toBe(400);
+  expect((await fleet.rig.mutate("releases.start", { cluster: "data", version: "1" })).status).toBe(404);
+  expect(await refusals(null)).toMatchObject([{ rule: "B-patch-request" }]);
+  fleet.machine("web-2").script = null;
+  expect(await refusals("1")).toMatchObject([{ rule: "B-patch-node", objects: [{ name: "web-2" }] }]);
+  expect((await fleet.rig.mutate("releases.start", { cluster: "web", version: "1" })).status).toBe(409);
+  expect(calls).toEqual([]);
+});
+
+it("leaves the host out if a first release fails without a previous version", async () => {
+  breaking = ["install 1 web"];
+  failing = ["install 1 shop-2"];
+  const { state, message } = await release("1", { cluster: "shop" });
+  expect(state).toBe("failed");
+  expect(message).toMatch(/shop-2 stays out of service.*shop-2 could not go back/);
+  expect(await problems()).toEqual([expect.stringContaining("The release halted")]);
+  const again = await fleet.rig.mutate("releases.start", { cluster: "shop", version: "2" });
+  expect(again.refusals).toMatchObject([{ message: "web is the last serving host of shop" }]);
+  await fleet.rig.mutate("wlbs.command", { cluster: "shop", host: "shop-2", verb: "start" });
+  await fleet.until(async () => expect(await problems()).toEqual([]));
+});
+
+it("returns a failed first release to the version in from", async () => {
+  failing = ["install 1 web-1"];
+  const { id, message } = await release("1", { from: "0.9" });
+  expect(calls).toEqual(["migrate 1 web-1", "install 1 web-1", "install 0.9 web-1"]);
+  expect(message).toMatch(/"no such file"\. web-1 went back to 0\.9\. The migration was not undone\./);
+  expect((await fleet.rig.query<ReleaseOutput[]>("releases.output", { id })).data).toEqual([
+    { step: "web-1", node: "web-1", output: "unpacking\nno such file\n" },
+  ]);
+});
+
+it("queues releases, and decides what each installs when it has its turn", async () => {
+  const ids = [await start("1"), await start("1.10"), await start("1.10")];
+  const jobs: JobView[] = [];
+  for (const id of ids) jobs.push(await ended(id));
+  expect(jobs.map(({ state, release }) => [state, release?.previous, release?.isCatchUp])).toEqual([
+    ["done", null, false],
+    ["done", "1", false],
+    ["done", "1.10", true],
+  ]);
+  expect(calls).toEqual(
+    ["1", "1.10"].flatMap((v) => [`migrate ${v} web-1`, `install ${v} web-1`, `install ${v} web-2`]),
+  );
+  await expectAllServing("1.10");
+});
+
+it("changes no host if the migration fails", async () => {
+  failing = ["migrate 2 web-1"];
+  expect(await release("2")).toMatchObject({
+    state: "failed",
+    message: expect.stringContaining("No host was changed."),
+  });
+  expect(calls).toEqual(failing);
+  await expectAllServing("1.10");
+});
+
+it("undoes a broken release before a queued one, across restarts of the controller", async () => {
+  breaking = ["install 2 web-2"];
+  const [broken, next] = [await start("2"), await start("3")];
+  const expected = [
+    "migrate 2 web-1",
+    "install 2 web-1",
+    "install 2 web-2",
+    "install 1.10 web-2",
+    "install 1.10 web-1",
+  ];
+  for (const call of expected) {
+    await untilCalled(call);
+    await fleet.restart();
+  }
+  expect(await ended(broken)).toMatchObject({
+    state: "failed",
+    message: expect.stringMatching(/web-2 is not healthy after 30 s.*web-2 and web-1 went back to 1\.10/),
+  });
+  expect(await ended(next)).toMatchObject({ state: "done", release: { previous: "1.10" } });
+  expect(calls).toEqual([...expected, "migrate 3 web-1", "install 3 web-1", "install 3 web-2"]);
+  await expectAllServing("3");
+});
+
+it("undoes a canceled release", async () => {
+  const id = await start("4");
+  await untilCalled("install 4 web-2");
+  await fleet.rig.mutate("jobs.cancel", { id });
+  expect(await ended(id)).toMatchObject({ state: "canceled", release: { isUndone: true } });
+  expect(calls.slice(3)).toEqual(["install 3 web-2", "install 3 web-1"]);
+  await expectAllServing("3");
+});
+
+it("repairs a cluster whose probes all fail", async () => {
+  for (const name of members.web) fleet.machine(name).isBroken = true;
+  await fleet.settle();
+  expect((await release("5")).state).toBe("done");
+  await expectAllServing("5");
+});
+
+it("names a host with another version, and catches up only that host", async () => {
+  fleet.machine("web-2").installed = { cluster: "web", version: "3", unfinished: null };
+  await fleet.settle();
+  expect(await problems()).toEqual(["web-2 has version 3. The version of web is 5."]);
+  expect((await release(null)).state).toBe("done");
+  expect(calls).toEqual(["install 5 web-2"]);
+  await expectAllServing("5");
+});

@@ -1,0 +1,33 @@
+/** The stored state of a release. Its job has a step for the migration, one per host, and after a failure one per host that goes back. */
+import type { ReleaseRequest, ReleaseTarget } from "@bulkhead/core/releases";
+import type { JobRow, JobStepRow } from "@bulkhead/db";
+import { inputOf, type StepData } from "../patching/stored-run.ts";
+
+export interface MigrationData extends StepData {
+  /** Stored once the job has its turn and nothing speaks against it. `node` then names the host of the migration. */
+  target?: ReleaseTarget;
+  /** When the migration was first due, and whether the node has reported it. */
+  dueAt?: number;
+  hasBegun?: boolean;
+}
+
+export interface HostData extends StepData {
+  /** The version to which the host goes back. Stored when the host is taken. */
+  fallback?: string | null;
+  /** Present in an undo: the position of the host's first step. */
+  undoes?: number;
+}
+
+export const requestOf = (row: JobRow): ReleaseRequest => inputOf(row).release as ReleaseRequest;
+
+export const migrationStep = ({ steps }: JobRow): JobStepRow => steps[0] as JobStepRow;
+
+export const migrationDataOf = (row: JobRow): MigrationData => migrationStep(row).data as MigrationData;
+
+export const hostDataOf = ({ data }: JobStepRow): HostData => data as HostData;
+
+export const hostSteps = ({ steps }: JobRow): JobStepRow[] =>
+  steps.slice(1).filter((step) => hostDataOf(step).undoes === undefined);
+
+export const undoSteps = ({ steps }: JobRow): JobStepRow[] =>
+  steps.filter((step) => hostDataOf(step).undoes !== undefined);

@@ -1,0 +1,187 @@
+/** Decides the next thing that a release does with one host. The drain, the return and the last check are those of a patch run. */
+import { paragraph, verbatim } from "../fleet/index.ts";
+import { noteOutage, takeTurn } from "../patching/advance.ts";
+import { giveBack, newDefect, noteFailingClients, verify, withdraw } from "../patching/bring-back.ts";
+import { baselineOf } from "../patching/faults.ts";
+import { type PatchFleet, servicesOf } from "../patching/fleet.ts";
+import { say } from "../patching/messages.ts";
+import type { Decision, Progress, Watch } from "../patching/progress.ts";
+import { check, drain } from "../patching/take-out.ts";
+import { blocked, ended, reconnectMs, type Turn, type TurnInput, waiting } from "../patching/turn.ts";
+import { gate, reasonToHalt } from "../patching/work.ts";
+import { sayRelease } from "./messages.ts";
+import { refuseOldAgent } from "./plan.ts";
+import { hasVersion } from "./request.ts";
+import { type ScriptReport, scriptFailure } from "./script-report.ts";
+
+export interface Installation {
+  version: string;
+  /** A host that has the version already is skipped. */
+  isCatchUp: boolean;
+  /** Null unless the node has just answered. */
+  report: ScriptReport | null;
+  /** Present in an undo: the host's step in the failed release. `isReturned`: that step finished. */
+  undoes?: { progress: Progress; isReturned: boolean } | undefined;
+}
+
+/** Shorter than in a patch run, because the probes run again before the host counts as healthy. */
+const steadiness = { steadyMs: 2_000, depth: "health" } as const;
+
+/** Like `advance`. An undo ignores cancellation, and continues while clients fail. */
+export function advanceRelease(
+  progress: Progress | null,
+  given: TurnInput,
+  installation: Installation,
+): { decision: Decision; watch: Watch } {
+  const isUndo = installation.undoes !== undefined;
+  const input = {
+    ...given,
+    fleet: withoutDownPeers(given),
+    known: null,
+    isCanceled: given.isCanceled && !isUndo,
+    isHeld: given.isCanceled && !isUndo,
+  };
+  return takeTurn(progress, input, (turn) => {
+    if (!progress) return begin(turn, installation);
+    const outage = isUndo ? null : noteOutage(turn, progress);
+    return noteFailingClients(turn, progress) ?? outage ?? phase(turn, progress, installation);
+  });
+}
+
+/** Another host that goes down is skipped in its turn, and is no reason to undo the release. */
+function withoutDownPeers({ fleet, machine }: TurnInput): PatchFleet {
+  const services = fleet.services.map((service) => ({
+    ...service,
+    nodes: service.nodes.map((one) =>
+      one.node !== machine.name && (one.health === "lost" || one.health === "silent")
+        ? { ...one, health: "off" as const }
+        : one,
+    ),
+  }));
+  return { ...fleet, services };
+}
+
+function phase(turn: Turn, progress: Progress, installation: Installation): Decision {
+  switch (progress.phase) {
+    case "drain":
+      return skipIfDown(turn, progress) ?? afterDrain(drain(turn, progress), progress, installation);
+    case "update":
+      return install(turn, progress, installation);
+    case "return":
+      return giveBack(turn, progress);
+    case "verify":
+      return abandon(turn, progress) ?? verify(turn, progress, steadiness);
+    case "withdraw":
+      return withdraw(turn, progress);
+    default:
+      return abandon(turn, progress) ?? awaitProbes(turn, progress);
+  }
+}
+
+function begin(turn: Turn, { version, isCatchUp, undoes }: Installation): Decision {
+  const { fleet, machine, now, watchedSince } = turn.input;
+  const { name } = machine;
+  // A host that is still out of service needs no safety check.
+  if (undoes && !undoes.isReturned && machine.standing !== "serving") {
+    const fresh = { ...undoes.progress, ...baselineOf(fleet, machine), notes: [], halt: null };
+    return turn.enter(fresh, "update", { isCanceled: false, defects: excusedIn(undoes.progress) });
+  }
+  if (isCatchUp && hasVersion(machine.installed, version))
+    return ended("skipped", sayRelease("current", name));
+  if (fleet.taken.has(name)) return ended("skipped", sayRelease("maintenance", name));
+  const having = (health: string): string[] =>
+    servicesOf(fleet, machine)
+      .filter(({ nodes }) => nodes.some((one) => one.node === name && one.health === health))
+      .map(({ id }) => id);
+  // A host that its peers still hear may only be reconnecting.
+  if (!machine.isReporting)
+    return having("silent").length > 0 && now - watchedSince < reconnectMs && !turn.input.isHeld
+      ? blocked(say("silent", name))
+      : ended("skipped", sayRelease("down", name));
+  const decision = check(turn, refuseOldAgent(machine));
+  if (decision.kind !== "store") return decision;
+  return { ...decision, progress: { ...decision.progress, failing: having("fails") } };
+}
+
+/** The host has not been changed yet. It may have received its drain, and would then stay stopped when it is back. */
+function skipIfDown(turn: Turn, progress: Progress): Decision | null {
+  const { machine } = turn.input;
+  if (!turn.hasHeld("down", !machine.isReporting, reconnectMs)) return null;
+  return turn.leave(progress, sayRelease("down", machine.name), "skipped");
+}
+
+/** An undo only has to restore what the host did before the release. */
+const excusedIn = ({ defects, failing = [] }: Progress): string[] => [...defects, ...failing];
+
+/** A probe that failed in service must pass after the installation. One that fails only while the host is drained is checked after its return. */
+function afterDrain(decision: Decision, { failing = [] }: Progress, { undoes }: Installation): Decision {
+  if (decision.kind !== "store" || decision.progress.phase !== "update") return decision;
+  const defects = undoes
+    ? excusedIn(undoes.progress)
+    : decision.progress.defects.filter((key) => !failing.includes(key));
+  return { ...decision, progress: { ...decision.progress, defects, isChanged: true } };
+}
+
+function install(turn: Turn, progress: Progress, installation: Installation): Decision {
+  const { machine, settings } = turn.input;
+  const { version, report } = installation;
+  const { name } = machine;
+  if (report === null)
+    return turn.hasHeld("silent", true, reconnectMs)
+      ? turn.leave(progress, say("no-answer", name))
+      : waiting(say("awaiting-answer", name));
+  if (report.state === "absent" && !progress.isUnderway) return start(turn, progress, installation);
+  if (report.state === "failed")
+    return turn.leave(
+      progress,
+      paragraph(sayRelease("install-failed", name, version), scriptFailure(report)),
+    );
+  if (report.state === "absent" || report.state === "interrupted")
+    return turn.leave(progress, sayRelease("install-interrupted", name, version));
+  // Later decisions read the version from the host's inventory.
+  if (report.state === "done" && hasVersion(machine.installed, version))
+    return turn.enter(progress, "recover", { notes: [sayRelease("installed", version)] });
+  if (!progress.isUnderway) return turn.enter(progress, "update", { isUnderway: true });
+  // The node kills the script at its timeout, and reports that as a failure.
+  const limitMs = settings.updateTimeoutS * 1000 + reconnectMs;
+  return turn.isOverdue(progress, limitMs)
+    ? turn.leave(progress, sayRelease("install-overdue", name, limitMs))
+    : waiting(sayRelease("installing", version));
+}
+
+function start(turn: Turn, progress: Progress, { version, undoes }: Installation): Decision {
+  const { machine, isCanceled } = turn.input;
+  if (isCanceled) return turn.enter(progress, "return", { isCanceled, isChanged: false });
+  if (undoes && machine.standing !== "out" && machine.standing !== "unknown")
+    return turn.enter(progress, "drain");
+  const obstacle = undoes ? null : gate(turn, progress);
+  const next = obstacle ?? turn.send("patch.start") ?? waiting(sayRelease("installing", version));
+  const halt = reasonToHalt(turn, progress, next);
+  if (halt === null) return next;
+  return undoes
+    ? turn.leave(progress, halt)
+    : turn.enter(progress, "return", { notes: [sayRelease("not-installed")], halt, isChanged: false });
+}
+
+/** Hands a changed host to the undo as it is, so that no client gets a version that is about to be removed. */
+function abandon(turn: Turn, progress: Progress): Decision | null {
+  const { isCanceled, isUndoable } = turn.input;
+  if (!isUndoable || !progress.isChanged) return null;
+  const halt = verbatim(progress.halt);
+  if (halt) return turn.leave(progress, halt);
+  return isCanceled ? turn.leave(progress, say("canceled"), "canceled") : null;
+}
+
+function awaitProbes(turn: Turn, progress: Progress): Decision {
+  const { machine, settings } = turn.input;
+  // Asked for even while a probe fails, because it also ends the host's hold after repeated failures.
+  const hasRechecked = turn.isConfirmed("installed", true, "health");
+  const defect = newDefect(machine, progress);
+  if (turn.isConfirmed("healthy", defect === null, "health")) return turn.enter(progress, "return");
+  const why = (hasRechecked ? defect : null) ?? turn.unconfirmed;
+  if (why === null) return waiting(say("checking-health"));
+  const limitMs = settings.healthTimeoutS * 1000;
+  return turn.isOverdue(progress, limitMs)
+    ? turn.leave(progress, paragraph(say("unhealthy", machine.name, limitMs), why))
+    : waiting(paragraph(say("awaiting-health"), why));
+}

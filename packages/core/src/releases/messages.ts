@@ -1,0 +1,46 @@
+/** The messages about the steps and the result of a release. */
+import { defineMessages, formatList, shellWord } from "../fleet/index.ts";
+import { duration } from "../format/format.ts";
+import { updateUnit } from "../patching/request.ts";
+
+export const sayRelease = defineMessages({
+  "last-lines": (lines: readonly string[]) =>
+    `Its last lines: ${lines.map((line) => `"${line}"`).join(", ")}.`,
+
+  // The migration.
+  "no-migration": () => "A catch-up has no migration.",
+  migrating: (node: string) => `Migrating on ${node}.`,
+  migrated: (node: string) => `Migrated on ${node}.`,
+  "migration-failed": (node: string) => `The migration failed on ${node}.`,
+  "migration-interrupted": (node: string) =>
+    `The migration on ${node} was interrupted, for example by a reboot, and may be half done. It was not repeated.`,
+  "migration-overdue": (node: string, ms: number) =>
+    `The migration on ${node} is still running after ${duration(ms)}. It was not stopped. Inspect it there with systemctl status ${shellWord(updateUnit)}.`,
+  "migration-silent": (node: string) => `${node} is not answering. Its migration may still be running.`,
+
+  // One host.
+  down: (node: string) => `${node} is not reporting, and was skipped.`,
+  maintenance: (node: string) => `${node} is in maintenance, and was skipped.`,
+  current: (node: string) => `${node} has this version already.`,
+  installing: (version: string) => `Installing ${version}.`,
+  installed: (version: string) => `Installed ${version}.`,
+  "not-installed": () => "Nothing was installed.",
+  "install-failed": (node: string, version: string) => `The installation of ${version} failed on ${node}.`,
+  "install-interrupted": (node: string, version: string) =>
+    `The installation of ${version} on ${node} was interrupted, for example by a reboot.`,
+  "install-overdue": (node: string, ms: number) => `${node} has reported no result after ${duration(ms)}.`,
+
+  // The result.
+  released: (cluster: string, version: string) => `The version of ${cluster} is ${version}.`,
+  missed: (cluster: string, nodes: string[]) =>
+    `Skipped: ${formatList(nodes)}. To catch up later, run bulkhead release ${shellWord(cluster)}`,
+  failed: () => "The release failed.",
+  canceled: (by: string) => `Canceled by ${by}.`,
+  untouched: () => "No host was changed.",
+  undone: (nodes: string[], version: string) => `${formatList(nodes)} went back to ${version}.`,
+  "undo-failed": (node: string, why: string) => `The undo did not finish on ${node}: ${why}`,
+  "no-way-back": (nodes: string[]) =>
+    `${formatList(nodes)} could not go back, because no previous version is known. Name it with --from, or release a version that works.`,
+  "not-undone": (nodes: string[]) => `${formatList(nodes)} did not go back.`,
+  "migration-stays": () => "The migration was not undone.",
+});

@@ -1,0 +1,43 @@
+/** Decides the next thing that a release does about its migration. The node runs a migration at most once, however often it is asked. */
+import { type Message, paragraph } from "../fleet/index.ts";
+import { say } from "../patching/messages.ts";
+import type { Decision } from "../patching/progress.ts";
+import { blocked, ended, waiting } from "../patching/turn.ts";
+import { sayRelease } from "./messages.ts";
+import { type ScriptReport, scriptFailure } from "./script-report.ts";
+
+export interface MigrationState {
+  node: string;
+  /** Null if the node has not answered. */
+  report: ScriptReport | null;
+  /** The node has reported the migration before. */
+  hasBegun: boolean;
+  /** Why the node has refused to start it. */
+  refusal: Message | null;
+  isCanceled: boolean;
+  limitMs: number;
+  isOverdue: boolean;
+}
+
+export function advanceMigration(state: MigrationState): Exclude<Decision, { kind: "store" }> {
+  const { node, report, hasBegun, refusal, isCanceled, limitMs, isOverdue } = state;
+  if (report === null) {
+    const silent = sayRelease("migration-silent", node);
+    if (isCanceled) return ended("canceled", silent);
+    return isOverdue ? ended("failed", silent) : blocked(silent);
+  }
+  if (report.state === "done") return ended("done", sayRelease("migrated", node));
+  if (report.state === "failed")
+    return ended("failed", paragraph(sayRelease("migration-failed", node), scriptFailure(report)));
+  if (report.state === "running")
+    return isOverdue
+      ? ended("failed", sayRelease("migration-overdue", node, limitMs))
+      : waiting(sayRelease("migrating", node));
+  if (report.state === "interrupted" || hasBegun)
+    return ended("failed", sayRelease("migration-interrupted", node));
+  if (isCanceled) return ended("canceled", say("canceled-early"));
+  if (refusal) return ended("refused", refusal);
+  return isOverdue
+    ? ended("failed", sayRelease("install-overdue", node, limitMs))
+    : { kind: "send", action: "patch.start" };
+}

@@ -1,0 +1,77 @@
+/** Decisions about a release as a whole: which hosts go back after a failure, and what it reports at the end. */
+import { groupBy, type Message, paragraph, verbatim } from "../fleet/index.ts";
+import { sayRelease } from "./messages.ts";
+
+interface StepOutcome {
+  state: string;
+  message: string | null;
+}
+
+export interface HostOutcome extends StepOutcome {
+  node: string;
+  /** The script may have run there. */
+  isChanged: boolean;
+  /** Null if no previous version is known. */
+  fallback: string | null;
+  /** It has the release's version. */
+  isCurrent: boolean;
+  undo: StepOutcome | null;
+}
+
+export interface ReleaseOutcome {
+  cluster: string;
+  /** Null if the release never got its turn. */
+  version: string | null;
+  isCatchUp: boolean;
+  canceledBy: string | null;
+  migration: StepOutcome;
+  hosts: readonly HostOutcome[];
+}
+
+const hasSucceeded = ({ state }: StepOutcome): boolean => state === "done" || state === "skipped";
+
+/** Whether the release stops taking hosts. */
+export function hasStopped({ canceledBy, migration, hosts }: ReleaseOutcome): boolean {
+  const isGood = (step: StepOutcome): boolean =>
+    hasSucceeded(step) || ["pending", "running"].includes(step.state);
+  return canceledBy !== null || ![migration, ...hosts].every(isGood);
+}
+
+/** The failed host comes first, because it is out of service. A host that has caught up has the cluster's version, and keeps it. */
+export function hostsToUndo({ hosts, isCatchUp }: ReleaseOutcome): HostOutcome[] {
+  if (hosts.every(hasSucceeded)) return [];
+  return hosts
+    .filter((host) => host.isChanged && !(isCatchUp && hasSucceeded(host)))
+    .toSorted((a, b) => Number(hasSucceeded(a)) - Number(hasSucceeded(b)));
+}
+
+export function releaseSummary(outcome: ReleaseOutcome): Message {
+  const { cluster, version, canceledBy, migration, hosts } = outcome;
+  const nodes = (some: readonly HostOutcome[]): string[] => some.map(({ node }) => node);
+  if (version !== null && [migration, ...hosts].every(hasSucceeded)) {
+    const missed = nodes(hosts.filter(({ state, isCurrent }) => state === "skipped" && !isCurrent));
+    return paragraph(
+      sayRelease("released", cluster, version),
+      missed.length > 0 && sayRelease("missed", cluster, missed),
+    );
+  }
+  const failed = [migration, ...hosts].find(({ state }) => state === "failed" || state === "refused");
+  const changed = hostsToUndo(outcome);
+  const back = changed.filter(({ undo }) => undo?.state === "done");
+  const oneWay = nodes(changed.filter(({ fallback }) => fallback === null));
+  const untried = nodes(changed.filter(({ fallback, undo }) => fallback !== null && !undo?.message));
+  return paragraph(
+    canceledBy === null ? sayRelease("failed") : sayRelease("canceled", canceledBy),
+    verbatim((failed ?? (migration.state === "canceled" ? migration : null))?.message),
+    hosts.every(({ isChanged }) => !isChanged) && sayRelease("untouched"),
+    ...[...groupBy(back, ({ fallback }) => fallback ?? "")].map(([to, some]) =>
+      sayRelease("undone", nodes(some), to),
+    ),
+    ...changed.map(({ node, undo }) =>
+      undo?.message && undo.state !== "done" ? sayRelease("undo-failed", node, undo.message) : null,
+    ),
+    untried.length > 0 && sayRelease("not-undone", untried),
+    oneWay.length > 0 && sayRelease("no-way-back", oneWay),
+    migration.state === "done" && sayRelease("migration-stays"),
+  );
+}
