@@ -5,8 +5,8 @@ import { errorText, refusalLine } from "@bulkhead/core/fleet";
 import type { PairOperation } from "@bulkhead/core/mscs";
 import { resolveSecrets } from "@bulkhead/core/secrets";
 import { strandedGroups } from "@bulkhead/core/services/stranded-groups";
-import { execute } from "@bulkhead/pacemaker";
 import { type CommandResult, type CommandVerb, parsePairCommand } from "@bulkhead/protocol";
+import { execute, unsandboxed } from "@bulkhead/runtime";
 import { handleFence } from "./drill/fence-test.ts";
 import { handleRejoin } from "./drill/rejoin.ts";
 import { fenceWiringOf } from "./drill/wiring.ts";
@@ -18,7 +18,6 @@ import { testDevice } from "./inspector/test-device.ts";
 import type { Member } from "./member.ts";
 import type { Submission } from "./operations/command-runner.ts";
 import { holdDemotion } from "./operations/demotion-hold.ts";
-import { unsandboxed } from "./outside-sandbox.ts";
 import { handleDrift, handleWhatIf } from "./what-if.ts";
 
 type Args = Record<string, string>;

@@ -3,9 +3,7 @@
  * would then starve Pacemaker, which kills those of its daemons that don't answer.
  */
 import { errorText } from "@bulkhead/core/fleet";
-import { execute, executeOk } from "@bulkhead/pacemaker";
-import type { Logger } from "@bulkhead/runtime";
-import { runsAsService } from "./outside-sandbox.ts";
+import { execute, executeOk, type Logger, runsAsService } from "@bulkhead/runtime";
 
 /** Pacemaker has systemd's default of 100. `installed` is the value in install.sh.template. */
 const weights = { belowPacemaker: 50, installed: 1000 };

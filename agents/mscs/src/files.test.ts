@@ -1,9 +1,11 @@
-/** Cluster files are written atomically and only when they change, and the originals can be restored. */
-import { mkdtemp, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
+/** The originals of cluster files can be restored. */
+
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { readOrNull } from "@bulkhead/runtime";
 import { expect, it } from "vitest";
-import { backUpOriginal, clusterPaths, readOrNull, restoreOriginal, writeIfChanged } from "./files.ts";
+import { backUpOriginal, clusterPaths, restoreOriginal } from "./files.ts";
 
 async function inDirectory(use: (directory: string) => Promise<void>): Promise<void> {
   const directory = await mkdtemp(join(tmpdir(), "bulkhead-files-"));
@@ -13,17 +15,6 @@ async function inDirectory(use: (directory: string) => Promise<void>): Promise<v
     await rm(directory, { recursive: true });
   }
 }
-
-it("writes once, sets the mode, and leaves no temporary file", () =>
-  inDirectory(async (directory) => {
-    const file = join(directory, "deep/authkey");
-    expect(await writeIfChanged(file, "a", 0o400)).toBe(true);
-    expect(await writeIfChanged(file, "a", 0o400)).toBe(false);
-    expect(await writeIfChanged(file, "b", 0o400)).toBe(true);
-    expect(await readFile(file, "utf8")).toBe("b");
-    expect((await stat(file)).mode & 0o777).toBe(0o400);
-    expect(await readdir(join(directory, "deep"))).toEqual(["authkey"]);
-  }));
 
 it("backs up only the first version, and restores it idempotently", () =>
   inDirectory(async (directory) => {

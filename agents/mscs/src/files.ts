@@ -1,23 +1,12 @@
 /**
- * Manages the Pacemaker and Corosync files on this node. Writes are atomic and skipped if the content is
- * unchanged. Original files are backed up, so that they can be restored when the node is released.
+ * The Pacemaker and Corosync files on this node. Original files are backed up, so that they can be restored when the
+ * node is released.
  */
-import {
-  chmod,
-  chown,
-  copyFile,
-  mkdir,
-  open,
-  readdir,
-  readFile,
-  rename,
-  rm,
-  stat,
-  writeFile,
-} from "node:fs/promises";
-import { basename, dirname, join } from "node:path";
+
+import { chown, copyFile, mkdir, readdir, rm, stat } from "node:fs/promises";
+import { basename, join } from "node:path";
 import { alertDirectory } from "@bulkhead/core/mscs";
-import { makeDirectory, thisDistribution } from "@bulkhead/pacemaker";
+import { readOrNull, thisDistribution, writeIfChanged } from "@bulkhead/runtime";
 
 export const termKeysFile = "/etc/corosync/bulkhead-witness.pem";
 
@@ -77,47 +66,6 @@ export function clusterPaths(stateDir: string, distribution = thisDistribution()
   };
 }
 
-/** Returns null if the file does not exist. */
-export async function readOrNull(path: string): Promise<Buffer | null> {
-  return readFile(path).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === "ENOENT") return null;
-    throw error;
-  });
-}
-
-/** Returns true if the file was written, and false if it already had this content. */
-export async function writeIfChanged(path: string, content: string | Buffer, mode: number): Promise<boolean> {
-  const wanted = Buffer.from(content);
-  const present = await readOrNull(path);
-  if (present !== null && present.equals(wanted)) {
-    await chmod(path, mode);
-    return false;
-  }
-  await replaceFile(path, wanted, { mode, isDurable: true });
-  return true;
-}
-
-/** A durable file survives a reset of the machine, but takes longer to write. */
-export async function replaceFile(
-  path: string,
-  content: string | Buffer,
-  { mode, isDurable }: { mode: number; isDurable: boolean },
-): Promise<void> {
-  await makeDirectory(dirname(path));
-  const temporary = `${path}.bulkhead`;
-  await rm(temporary, { force: true });
-  await writeFile(temporary, content, { mode, flag: "wx", flush: isDurable });
-  await chmod(temporary, mode);
-  await rename(temporary, path);
-  if (!isDurable) return;
-  const directory = await open(dirname(path), "r");
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
-  }
-}
-
 /** Backs up an original file, unless a backup already exists. */
 export async function backUpOriginal(paths: ClusterPaths, path: string): Promise<void> {
   const copy = join(paths.backups, basename(path));
@@ -165,8 +113,4 @@ export async function removeCib(paths: ClusterPaths): Promise<void> {
     const entries = await readdir(directory).catch(() => []);
     await Promise.all(entries.map((entry) => rm(join(directory, entry), { recursive: true, force: true })));
   }
-}
-
-export async function readTextOrEmpty(path: string): Promise<string> {
-  return readFile(path, "utf8").catch(() => "");
 }

@@ -1,10 +1,9 @@
 /** Installs Bulkhead's own OCF resource agents where Pacemaker looks for them. */
+
 import { readdir, readFile, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { execute, executeOk } from "@bulkhead/pacemaker";
-import { readOrNull } from "./files.ts";
-import { unsandboxed } from "./outside-sandbox.ts";
+import { execute, executeOk, readOrNull, unsandboxed } from "@bulkhead/runtime";
 
 /** The scripts are next to the agent's bundle or, in a checkout, next to its source directory. */
 const shipped = fileURLToPath(

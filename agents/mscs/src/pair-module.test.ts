@@ -2,11 +2,12 @@
  * The service module against a fake Pacemaker: start order, files, single writer, drift, release and
  * commands.
  */
+
 import { readFile, stat, writeFile } from "node:fs/promises";
 import { secretReference } from "@bulkhead/core/secrets";
 import { renderXml } from "@bulkhead/pacemaker";
+import { readOrNull } from "@bulkhead/runtime";
 import { expect, it, vi } from "vitest";
-import { readOrNull } from "./files.ts";
 import { authkey, createHarness, healthyView, nodePolicy, policy } from "./testing/harness.ts";
 
 const secrets = { corosyncAuthkey: authkey };

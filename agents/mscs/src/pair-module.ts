@@ -8,14 +8,8 @@ import { join } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
 import type { MscsPolicy, Readiness } from "@bulkhead/core/mscs";
 import { resolveSecrets } from "@bulkhead/core/secrets";
-import {
-  createPacemakerRunner,
-  execute,
-  missingPrograms,
-  type PacemakerRunner,
-  withFleetNames,
-} from "@bulkhead/pacemaker";
-import type { ModuleContext, ServiceModule } from "@bulkhead/runtime";
+import { createPacemakerRunner, type PacemakerRunner, withFleetNames } from "@bulkhead/pacemaker";
+import { execute, type ModuleContext, missingPrograms, type ServiceModule } from "@bulkhead/runtime";
 import { createClientMirror } from "./clients/client-mirror.ts";
 import { handleMemberCommand } from "./commands.ts";
 import { setCpuWeight } from "./cpu-weight.ts";

@@ -2,10 +2,12 @@
  * Handles `mscs.whatIf` and `mscs.drift`, which query Pacemaker's scheduler and configuration. Both are
  * read-only.
  */
+
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { resolveSecrets } from "@bulkhead/core/secrets";
-import { execute, type PacemakerRunner, simulate } from "@bulkhead/pacemaker";
+import { type PacemakerRunner, simulate } from "@bulkhead/pacemaker";
 import { type CommandResult, parseWhatIf, type WhatIfArguments } from "@bulkhead/protocol";
+import { execute } from "@bulkhead/runtime";
 import { withPostgresPrograms } from "./inspector/postgres/programs.ts";
 
 /**

@@ -4,10 +4,10 @@ import { isBuiltin } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { runWithLongTimeout } from "@bulkhead/runtime";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { bundleAgent } from "../build.mjs";
 import { loaders, moduleLoader } from "./modules/service-modules.ts";
-import { runProgram } from "./testing/run-program.ts";
 
 interface Output {
   imports: { path: string; kind: string }[];
@@ -106,13 +106,13 @@ describe("the bundle", () => {
   it("is reproducible, and the manifest has its digest", { tags: "long" }, async () => {
     const digests = [];
     for (const out of ["one", "two"]) {
-      const { exitCode, stderr } = await runProgram(process.execPath, [
+      const { code, stderr } = await runWithLongTimeout(process.execPath, [
         buildScript,
         "--out",
         join(folder, out),
       ]);
       expect(stderr).toBe("");
-      expect(exitCode).toBe(0);
+      expect(code).toBe(0);
       digests.push(
         createHash("sha256")
           .update(readFileSync(join(folder, out, "agent.tgz")))

@@ -16,9 +16,9 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { runWithLongTimeout } from "@bulkhead/runtime";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { FakeController } from "./testing/fake-controller.ts";
-import { runProgram } from "./testing/run-program.ts";
 
 const { version } = JSON.parse(readFileSync(new URL("../package.json", import.meta.url), "utf8")) as {
   version: string;
@@ -37,8 +37,8 @@ let files: Map<string, Buffer>;
 
 beforeAll(async () => {
   built = mkdtempSync(join(tmpdir(), "bulkhead-built-"));
-  const { exitCode } = await runProgram(process.execPath, [buildScript, "--out", built]);
-  expect(exitCode).toBe(0);
+  const { code } = await runWithLongTimeout(process.execPath, [buildScript, "--out", built]);
+  expect(code).toBe(0);
 });
 afterAll(() => rmSync(built, { recursive: true, force: true }));
 
@@ -59,7 +59,7 @@ afterEach(async () => {
 });
 
 interface Ended {
-  exitCode: number;
+  code: number;
   stdout: string;
   stderr: string;
 }
@@ -74,7 +74,7 @@ function install(env: Record<string, string> = {}, script = template): Promise<E
   };
   return new Promise((resolve) => {
     const child = execFile("setsid", ["-w", "sh"], { env: settings }, (error, stdout, stderr) =>
-      resolve({ exitCode: typeof error?.code === "number" ? error.code : 0, stdout, stderr }),
+      resolve({ code: typeof error?.code === "number" ? error.code : 0, stdout, stderr }),
     );
     child.stdin?.end(script.replaceAll("@@CONTROLLER_URL@@", controller.url).replace("@@AUTHORITY@@", ""));
   });
@@ -92,24 +92,24 @@ describe("the install script", () => {
   it("installs, enrolls and writes the unit", async () => {
     const token = controller.token("web-1");
     const ended = await install({ BULKHEAD_TOKEN_FILE: tokenFile(token) });
-    expect(ended).toMatchObject({ exitCode: 0, stderr: "" });
+    expect(ended).toMatchObject({ code: 0, stderr: "" });
     expect(ended.stdout).toContain("enrolled as node web-1");
     expect(ended.stdout).toMatch(
       /Next: .*"bulkhead nodes add web-1".*\nFor a new service, run "bulkhead init".*\n$/,
     );
     expect(ended.stdout + ended.stderr).not.toContain(token.split(".")[1]);
-    const agent = await runProgram(join(root, "usr/local/bin/bulkhead-agent"), ["--version"]);
-    expect(agent).toMatchObject({ exitCode: 0, stdout: `${version}\n` });
+    const agent = await runWithLongTimeout(join(root, "usr/local/bin/bulkhead-agent"), ["--version"]);
+    expect(agent).toMatchObject({ code: 0, stdout: `${version}\n` });
     expect(statSync(join(root, "var/lib/bulkhead/identity.json")).mode & 0o777).toBe(0o600);
     const unit = readFileSync(join(root, "etc/systemd/system/bulkhead-agent.service"), "utf8");
     const [, nodeArguments = ""] =
       new RegExp(`^ExecStart=${root}/opt/bulkhead/node (.+) run$`, "m").exec(unit) ?? [];
     expect(nodeArguments).toMatch(new RegExp(`^--use-system-ca .+ ${root}/opt/bulkhead/agent/agent.mjs$`));
-    const service = await runProgram(join(root, "opt/bulkhead/node"), [
+    const service = await runWithLongTimeout(join(root, "opt/bulkhead/node"), [
       ...nodeArguments.split(" "),
       "--version",
     ]);
-    expect(service).toMatchObject({ exitCode: 0, stdout: `${version}\n` });
+    expect(service).toMatchObject({ code: 0, stdout: `${version}\n` });
     expect(opt()).toEqual(["bulkhead"]);
   });
 
@@ -122,11 +122,11 @@ describe("the install script", () => {
       Buffer.from(JSON.stringify({ ...manifest, version: "0.2.0" }, null, 2)),
     );
     const ended = await install();
-    expect(ended).toMatchObject({ exitCode: 0, stderr: "" });
+    expect(ended).toMatchObject({ code: 0, stderr: "" });
     expect(ended.stdout).toContain("already enrolled");
     expect(readFileSync(join(root, "var/lib/bulkhead/identity.json"), "utf8")).toBe(identity);
     expect(readdirSync(join(root, "opt/bulkhead/releases"))).toEqual([expect.stringMatching(/^0\.2\.0-/)]);
-    expect((await install()).exitCode).toBe(0);
+    expect((await install()).code).toBe(0);
   });
 
   it("downloads Node.js from the controller if it is missing, and reuses it", async () => {
@@ -136,19 +136,19 @@ describe("the install script", () => {
     writeFileSync(join(stand, "package/bin/node"), `#!/bin/sh\nexec ${process.execPath} "$@"\n`, {
       mode: 0o755,
     });
-    await runProgram("tar", ["-czf", pack, "-C", stand, "package"]);
+    await runWithLongTimeout("tar", ["-czf", pack, "-C", stand, "package"]);
     const digest = createHash("sha256").update(readFileSync(pack)).digest("hex");
     const name = `/agent/node-linux-${process.arch}.tgz`;
     files.set(name, readFileSync(pack));
     files.set(`${name}.sha256`, Buffer.from(`${digest}\n`));
     const bare = { BULKHEAD_NODE: "", PATH: pathWith([...tools, "curl"]) };
     const first = await install({ ...bare, BULKHEAD_TOKEN_FILE: tokenFile(controller.token("web-1")) });
-    expect(first).toMatchObject({ exitCode: 0, stderr: "" });
-    expect((await runProgram(join(root, "opt/bulkhead/bin/bulkhead-agent"), ["--version"])).stdout).toBe(
-      `${version}\n`,
-    );
+    expect(first).toMatchObject({ code: 0, stderr: "" });
+    expect(
+      (await runWithLongTimeout(join(root, "opt/bulkhead/bin/bulkhead-agent"), ["--version"])).stdout,
+    ).toBe(`${version}\n`);
     files.delete(name);
-    expect((await install(bare)).exitCode).toBe(0);
+    expect((await install(bare)).code).toBe(0);
     files.set(`${name}.sha256`, Buffer.from(`${"0".repeat(64)}\n`));
     files.set(name, Buffer.from("not it"));
     expect((await install(bare)).stderr).toContain("the download of Node.js is corrupt");
@@ -160,7 +160,7 @@ it("installs with wget if curl is missing", async () => {
     PATH: pathWith([...tools, "wget"]),
     BULKHEAD_TOKEN_FILE: tokenFile(controller.token("web-1")),
   });
-  expect(ended).toMatchObject({ exitCode: 0, stderr: "" });
+  expect(ended).toMatchObject({ code: 0, stderr: "" });
 });
 
 describe("when run again", () => {
@@ -175,7 +175,7 @@ describe("when run again", () => {
     );
     const moved = template.replaceAll("@@CONTROLLER_URL@@", old.replace("127.0.0.1", "localhost"));
     const ended = await install({}, moved);
-    expect(ended).toMatchObject({ exitCode: 0, stderr: "" });
+    expect(ended).toMatchObject({ code: 0, stderr: "" });
     expect(settings()).toEqual({ controllers: [old.replace("127.0.0.1", "localhost"), old], metrics: null });
   });
 
@@ -192,7 +192,7 @@ describe("when run again", () => {
     await install({ BULKHEAD_TOKEN_FILE: tokenFile(controller.token("web-1")) }, endsThere);
     expect(opt()).toEqual([expect.stringContaining(".bulkhead-install.")]);
     const ended = await install();
-    expect(ended).toMatchObject({ exitCode: 0, stdout: expect.stringContaining("already enrolled") });
+    expect(ended).toMatchObject({ code: 0, stdout: expect.stringContaining("already enrolled") });
     expect(opt()).toEqual(["bulkhead"]);
   });
 
@@ -200,7 +200,7 @@ describe("when run again", () => {
     await install({ BULKHEAD_TOKEN_FILE: tokenFile(controller.token("web-1")) });
     rmSync(join(root, "opt/bulkhead/agent"));
     const ended = await install({}, template.replace('main "$@"', "main uninstall"));
-    expect(ended).toMatchObject({ exitCode: 0, stdout: expect.stringContaining("revoke node web-1") });
+    expect(ended).toMatchObject({ code: 0, stdout: expect.stringContaining("revoke node web-1") });
     expect(opt()).toEqual([]);
     expect(readdirSync(join(root, "etc"))).not.toContain("bulkhead");
   });
@@ -219,14 +219,14 @@ describe("the installed agent", () => {
         /node +web-1\nservice +none\nbundle +none yet\ncontroller +http.*: linked/,
       );
       expect(await ask(command, ["stop"], env)).toMatchObject({
-        exitCode: 1,
+        code: 1,
         stderr: expect.stringContaining("no service yet"),
       });
       const file = join(root, "bundle.json");
       const policy = { service: "none" as const, wall: { vips: [], mscsAddresses: [] } };
       writeFileSync(file, JSON.stringify(controller.bundle(policy, 1)));
       expect(await ask(command, ["apply", file], env)).toMatchObject({
-        exitCode: 0,
+        code: 0,
         stdout: "Applied bundle 1.\n",
       });
       writeFileSync(file, JSON.stringify({ ...controller.bundle(policy, 2), signature: "AAAA" }));
@@ -243,7 +243,7 @@ describe("the installed agent", () => {
 function ask(command: string, args: string[], env: NodeJS.ProcessEnv): Promise<Ended> {
   return new Promise((resolve) => {
     execFile(command, args, { env }, (error, stdout, stderr) =>
-      resolve({ exitCode: typeof error?.code === "number" ? error.code : 0, stdout, stderr }),
+      resolve({ code: typeof error?.code === "number" ? error.code : 0, stdout, stderr }),
     );
   });
 }
@@ -339,7 +339,7 @@ describe("a failed installation leaves nothing behind and prints a fix:", () => 
 
   it("a Ctrl-C", async () => {
     const ended = await install({}, template.replace("\n  enrol\n", "\n  kill -INT $$$$\n  enrol\n"));
-    expect(ended.exitCode).toBe(130);
+    expect(ended.code).toBe(130);
     expect(opt()).toEqual([]);
   });
 
@@ -374,7 +374,7 @@ describe("a failed installation leaves nothing behind and prints a fix:", () => 
   });
 
   function expectNothing(ended: Ended, words: RegExp): void {
-    expect(ended.exitCode).toBe(1);
+    expect(ended.code).toBe(1);
     expect(ended.stderr).toMatch(words);
     expect(existsSync(join(root, "opt")) ? opt() : []).toEqual([]);
     expect(readdirSync(join(root, "etc"))).toEqual(["machine-id"]);

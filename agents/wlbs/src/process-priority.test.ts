@@ -5,9 +5,9 @@ import { serviceOptions } from "./testing/service-node.ts";
 
 afterEach(() => vi.restoreAllMocks());
 
-async function prefer(options: string[], exitCode: number | null = 0) {
+async function prefer(options: string[], code: number | null = 0) {
   vi.spyOn(process, "execArgv", "get").mockReturnValue(options);
-  const run = vi.fn().mockResolvedValue({ exitCode, stdout: "", stderr: "" });
+  const run = vi.fn().mockResolvedValue({ code, stdout: "", stderr: "" });
   const info = vi.fn();
   await raiseThreadPriority(42, { run, log: { ...silentLogger, info } });
   return { ran: run.mock.calls, said: info.mock.calls.map(([{ why }]) => why) };

@@ -38,8 +38,8 @@ export async function raiseThreadPriority(
   // Otherwise the thread can wait for V8's helper threads while starving them, for a second or more.
   if (!process.execArgv.includes("--single-threaded"))
     return logFallback("Node.js was started without --single-threaded");
-  const { exitCode, stderr } = await run("chrt", ["--rr", "-p", realTimePriority, String(tid)]);
-  if (exitCode !== 0) logFallback(exitCode === null ? "chrt is not installed" : stderr.trim());
+  const { code, stderr } = await run("chrt", ["--rr", "-p", realTimePriority, String(tid)]);
+  if (code !== 0) logFallback(code === null ? "chrt is not installed" : stderr.trim());
 }
 
 function isSessionLeader(): boolean {

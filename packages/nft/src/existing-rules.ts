@@ -22,7 +22,7 @@ export interface Existing {
 /** Rejects if nftables is unusable on this machine. */
 export async function readExisting(): Promise<Existing> {
   const listed = await runTool("nft", ["-j", "-t", "list", "ruleset"]);
-  if (listed.status !== 0) {
+  if (listed.code !== 0) {
     throw new Error(
       `Cannot use nftables: ${firstErrorLine(listed)}. Install nftables and run the agent as root.`,
     );

@@ -51,7 +51,7 @@ export class FlushGuard {
       (vip) => `xfrm policy update dst ${vip} proto 6 ${ours} ${isUnmarked} limit time-hard ${lifetimeS}`,
     );
     const problem = await withScript(lines, (path) => runTool("ip", ["-batch", path])).then(
-      (result) => (result.status === 0 ? null : firstErrorLine(result)),
+      (result) => (result.code === 0 ? null : firstErrorLine(result)),
       String,
     );
     if (problem === null) return;

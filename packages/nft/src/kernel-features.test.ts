@@ -6,7 +6,7 @@ import { samplePlane } from "./testing/planes.ts";
 test("reports the missing feature along with nft's error", async () => {
   const onUnsupported = vi.fn();
   const features = await probeFeatures(samplePlane(), onUnsupported, async (_, [, script]) => ({
-    status: script?.includes("dup to") ? 1 : 0,
+    code: script?.includes("dup to") ? 1 : 0,
     stdout: "",
     stderr: "Error: No such file or directory\n",
   }));
@@ -22,6 +22,6 @@ test("reports the missing feature along with nft's error", async () => {
 });
 
 test("rejects an nft that is too old", async () => {
-  const old = async () => ({ status: 0, stdout: "nftables v0.9.8 (E.D.S.)\n", stderr: "" });
+  const old = async () => ({ code: 0, stdout: "nftables v0.9.8 (E.D.S.)\n", stderr: "" });
   await expect(probeFeatures(samplePlane(), undefined, old)).rejects.toThrow("nft 0.9.8 is too old");
 });

@@ -26,9 +26,9 @@ export async function probeFeatures(
   const isAccepted = async (otherwise: string, lines: string[], sets = ""): Promise<boolean> => {
     const script = `table netdev ${tableName}_probe { ${sets} chain probe { ${lines.join("; ")}; }; }`;
     const result = await run("nft", ["-c", script]);
-    if (result.status !== 0)
+    if (result.code !== 0)
       onUnsupported?.(`nft rejected an optional rule, so ${otherwise}`, firstErrorLine(result));
-    return result.status === 0;
+    return result.code === 0;
   };
   const [hasEgress, hasFirewallBypass, hasFastPath, answersRollCall] = await Promise.all([
     isAccepted("this host neither tests the cluster MAC nor announces IPv6 addresses", [

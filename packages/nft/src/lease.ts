@@ -57,7 +57,7 @@ export class Lease {
     } catch {
       // The shell died or hung. Use a one-off process now; the next renewal starts a new shell.
       const result = await runTool("nft", [line], { limitMs: 1_000 });
-      return result.status === 0 && leaseMs >= 1;
+      return result.code === 0 && leaseMs >= 1;
     }
   }
 }

@@ -18,7 +18,7 @@ export async function removeLegacyFilter(
     if (!legacyFilter.test((await tc(["filter", "show", ...position])) ?? "")) continue;
     const removal = ["filter", "del", ...position, "handle", "0xb01c", "bpf"];
     const result = await runTool("tc", removal);
-    if (result.status === 0) await removeEmptyQdisc(device);
+    if (result.code === 0) await removeEmptyQdisc(device);
     else
       onFailure?.(
         `cannot remove the tc filter left by an earlier agent; run "tc ${removal.join(" ")}"`,
@@ -38,5 +38,5 @@ async function removeEmptyQdisc(device: string): Promise<void> {
 /** The output, or null if tc failed or is not installed. */
 async function tc(args: readonly string[]): Promise<string | null> {
   const result = await runTool("tc", args).catch(() => null);
-  return result?.status === 0 ? result.stdout : null;
+  return result?.code === 0 ? result.stdout : null;
 }

@@ -22,8 +22,8 @@ export class NftProcesses implements NftShell {
   async #run(lines: readonly string[]): Promise<string> {
     let text = "";
     for (const line of lines) {
-      const { status, stdout, stderr } = await runTool("nft", [line], { limitMs: this.#limitMs });
-      if (status === null) throw new Error("No response from nft: timed out.");
+      const { code, stdout, stderr } = await runTool("nft", [line], { limitMs: this.#limitMs });
+      if (code === null) throw new Error("No response from nft: timed out.");
       text += stdout + stderr;
     }
     return text;

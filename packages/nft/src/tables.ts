@@ -73,12 +73,12 @@ export class Tables {
   async remove(): Promise<void> {
     this.#current = null;
     const result = await runTool("nft", [renderRemoval()]);
-    if (result.status !== 0) throw new Error(`nft could not remove the tables: ${firstErrorLine(result)}`);
+    if (result.code !== 0) throw new Error(`nft could not remove the tables: ${firstErrorLine(result)}`);
   }
 
   async #replace(ruleset: Ruleset): Promise<void> {
     const result = await withScript(scriptFor(null, ruleset), (path) => runTool("nft", ["-f", path]));
-    if (result.status !== 0) throw new Error(`nft rejected the ruleset: ${firstErrorLine(result)}`);
+    if (result.code !== 0) throw new Error(`nft rejected the ruleset: ${firstErrorLine(result)}`);
     this.#current = ruleset;
   }
 

@@ -5,13 +5,7 @@
 
 import { type ChildProcess, type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
 import { fixedLanguage } from "@bulkhead/core/fleet";
-
-export interface ToolResult {
-  /** Null if the tool was killed on timeout. */
-  status: number | null;
-  stdout: string;
-  stderr: string;
-}
+import { type Execution, runProgram } from "@bulkhead/runtime/machine";
 
 /** The tools must be found despite systemd's minimal PATH, print English messages, and write no history file. */
 const environment = {
@@ -32,31 +26,20 @@ export function scaleToolLimit(leaseMs: number): void {
   currentLimitMs = Math.max(shortestLimitMs, 4 * leaseMs);
 }
 
-/** Rejects only if the tool cannot be started. Other failures give a nonzero status. */
+/** Rejects only if the tool cannot be started. Other failures give a nonzero exit code. */
 export function runTool(
   command: "nft" | "ip" | "bridge" | "tc" | "ss" | "conntrack",
   args: readonly string[],
   { limitMs = currentLimitMs }: { limitMs?: number } = {},
-): Promise<ToolResult> {
-  return new Promise((resolve, reject) => {
-    const child = spawn(command, args, { env: environment, stdio: ["ignore", "pipe", "pipe"] });
-    const output = { stdout: "", stderr: "" };
-    for (const name of ["stdout", "stderr"] as const) {
-      child[name].setEncoding("utf8").on("data", (text: string) => {
-        output[name] += text;
-      });
-    }
-    const limit = setTimeout(() => child.kill("SIGKILL"), limitMs);
-    child.on("error", (error) => {
-      clearTimeout(limit);
-      reject(
-        new Error(`Cannot start ${command}: ${error.message}. Install it (package nftables or iproute2).`),
-      );
-    });
-    child.on("close", (status) => {
-      clearTimeout(limit);
-      resolve({ status, ...output });
-    });
+): Promise<Execution> {
+  const options = {
+    env: environment,
+    timeoutMs: limitMs,
+    outputLimitBytes: Infinity,
+    atLimit: "kill",
+  } as const;
+  return runProgram(command, args, options).catch((error: Error) => {
+    throw new Error(`Cannot start ${command}: ${error.message}. Install it (package nftables or iproute2).`);
   });
 }
 
@@ -81,7 +64,7 @@ export function startMonitor(): ChildProcess {
 }
 
 /** The first line of a tool's error output, for use in messages. */
-export function firstErrorLine(result: ToolResult): string {
+export function firstErrorLine(result: Execution): string {
   const line = result.stderr.split("\n").find((text) => text.trim() !== "");
-  return line?.trim() ?? (result.status === null ? "timed out" : `status ${result.status}`);
+  return line?.trim() ?? (result.code === null ? "timed out" : `status ${result.code}`);
 }

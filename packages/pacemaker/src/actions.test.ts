@@ -1,7 +1,7 @@
 /** Pacemaker actions with tools that hang or fail. */
+import type { Execution } from "@bulkhead/runtime/machine";
 import { expect, it } from "vitest";
 import { createActions } from "./actions.ts";
-import type { Execution } from "./machine/execute.ts";
 
 const well: Execution = { code: 0, stdout: "", stderr: "" };
 

@@ -5,6 +5,7 @@
 
 import { escapeControls } from "@bulkhead/core/fleet";
 import { retryAttribute } from "@bulkhead/core/mscs";
+import { type Execute, executeOk, ProgramError } from "@bulkhead/runtime/machine";
 import { queryAttribute, reported, request } from "./attributes.ts";
 import {
   hasNodeAttribute,
@@ -27,9 +28,7 @@ import { simulatedFailureStatus } from "./cib/simulated-failure.ts";
 import { supportAttribute } from "./cib/upgrade.ts";
 import { minimumWaitAttribute, watchdogAttribute } from "./cib/watchdog.ts";
 import { forceQuorum } from "./corosync/forced-quorum.ts";
-import { PacemakerError } from "./errors.ts";
 import { declaredPrefix } from "./live/shared-reasons.ts";
-import { type Execute, executeOk } from "./machine/execute.ts";
 import { renderXml, type XmlElement } from "./xml.ts";
 
 /** On an idle pair, Pacemaker responds within a second. */
@@ -44,7 +43,7 @@ export interface ActionTools {
 
 const standby = "standby";
 
-/** All actions reject with `PacemakerError` if Pacemaker is down or refuses them. IDs are CIB IDs. */
+/** All actions reject with `ProgramError` if Pacemaker is down or refuses them. IDs are CIB IDs. */
 export type PacemakerActions = ReturnType<typeof createActions>;
 
 export function createActions(tools: ActionTools) {
@@ -183,7 +182,7 @@ async function clear(run: Execute, ids: readonly string[] | null): Promise<void>
   for (const scope of ids?.map((id) => ["--resource", id]) ?? [[]])
     await executeOk(run, ["crm_resource", "--cleanup", ...scope], { timeoutMs: clearLimitMs }).catch(
       (error: unknown) => {
-        if (!(error instanceof PacemakerError && error.code === null)) throw error;
+        if (!(error instanceof ProgramError && error.code === null)) throw error;
       },
     );
   if (ids === null) await executeOk(run, ["stonith_admin", "--cleanup", "--history", "*"]);
@@ -203,7 +202,7 @@ async function pendingChanges(run: Execute): Promise<{ id: string; verb: string;
   const command = ["--wait", "--timeout", "1"] as const;
   const { code, stdout, stderr } = await run("crm_resource", command);
   if (code === 0) return null;
-  if (code !== timeoutExit) throw new PacemakerError(`crm_resource --wait: ${stderr.trim()}`, code);
+  if (code !== timeoutExit) throw new ProgramError(`crm_resource --wait: ${stderr.trim()}`, code);
   // Depending on the version, the actions are printed on stdout or stderr.
   const actions = `${stdout}\n${stderr}`.matchAll(/Action \d+: (\S+)_([a-z-]+)_\d+\s+on (\S+)/g);
   return [...actions]

@@ -1,8 +1,8 @@
 /** Reads node attributes from Pacemaker's attribute manager, and leaves requests for resource agents there. */
+
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
-import { PacemakerError } from "./errors.ts";
-import { type Execute, executeOk } from "./machine/execute.ts";
+import { type Execute, executeOk, ProgramError } from "@bulkhead/runtime/machine";
 
 /** A resource on one node. */
 interface Instance {
@@ -25,7 +25,7 @@ export async function request(run: Execute, instance: Instance, verb: string | n
   const deadline = performance.now() + applyLimitMs;
   while ((await reported(run, instance, "receipt")) !== receipt) {
     if (performance.now() > deadline)
-      throw new PacemakerError(
+      throw new ProgramError(
         `Pacemaker has not delivered the request to ${instance.node}. Check the heartbeat networks`,
         null,
       );
@@ -54,7 +54,7 @@ const absentExits = new Set<number | null>([78, 105]);
 /** An absent attribute has no output. Any other failure rejects, because it says nothing about the value. */
 export function queryAttribute(run: Execute, args: readonly string[]): Promise<string> {
   return executeOk(run, ["attrd_updater", "--query", ...args]).catch((error: unknown) => {
-    if (error instanceof PacemakerError && absentExits.has(error.code)) return "";
+    if (error instanceof ProgramError && absentExits.has(error.code)) return "";
     throw error;
   });
 }

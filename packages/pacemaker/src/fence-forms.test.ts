@@ -1,9 +1,10 @@
 /** The named fields for fence devices, against the real agents. CI runs this where all four are installed. */
+
 import { existsSync } from "node:fs";
 import { fenceParameters } from "@bulkhead/core/mscs";
 import { fenceForms, fenceKinds, fenceQuestions, proposedDevice } from "@bulkhead/core/proposal";
+import { execute } from "@bulkhead/runtime/machine";
 import { describe, expect, it } from "vitest";
-import { execute } from "./machine/execute.ts";
 import { child, childrenNamed, parseXml } from "./xml.ts";
 
 describe.each(fenceKinds)("%s", (kind) => {

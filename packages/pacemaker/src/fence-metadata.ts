@@ -1,6 +1,7 @@
 /** The metadata of a fence agent. */
+
 import { stat } from "node:fs/promises";
-import type { Execute } from "./machine/execute.ts";
+import type { Execute } from "@bulkhead/runtime/machine";
 import { child, childrenNamed, parseXml } from "./xml.ts";
 
 export interface FenceAgent {

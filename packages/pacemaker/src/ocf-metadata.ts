@@ -3,9 +3,9 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Field } from "@bulkhead/core/fleet";
+import { type Execute, executeOk } from "@bulkhead/runtime/machine";
 
 import { XMLParser } from "fast-xml-parser";
-import { type Execute, executeOk } from "./machine/execute.ts";
 
 export interface AgentTitle {
   /** For example `ocf:heartbeat:nginx`. */

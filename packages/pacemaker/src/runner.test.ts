@@ -1,9 +1,10 @@
 /** Runs the runner against recorded output, and checks its calls and results. */
+
 import { readFileSync } from "node:fs";
 import { compileCib } from "@bulkhead/core/mscs";
+import type { Execute, Execution } from "@bulkhead/runtime/machine";
 import { expect, it } from "vitest";
 import { newCib } from "./cib/write.ts";
-import type { Execute, Execution } from "./machine/execute.ts";
 import { createPacemakerRunner } from "./runner.ts";
 import { pairPolicy } from "./testing/policy.ts";
 

@@ -2,7 +2,9 @@
  * A single interface to Pacemaker and Corosync for reading the live state, writing the configuration and
  * moving groups. All processes are started through `Execute`.
  */
+
 import { isSameConfigurationEpoch, type MscsPolicy } from "@bulkhead/core/mscs";
+import { type Execute, execute, executeOk } from "@bulkhead/runtime/machine";
 import { createActions } from "./actions.ts";
 import { epochOf, inspectCib } from "./cib/inspect.ts";
 import { queryCib, writeCib } from "./cib/live-copy.ts";
@@ -18,7 +20,6 @@ import {
   readQdevice,
   readQuorum,
 } from "./live/read-live-state.ts";
-import { type Execute, execute, executeOk } from "./machine/execute.ts";
 import { createUnits } from "./machine/units.ts";
 import type { XmlElement } from "./xml.ts";
 
@@ -55,7 +56,7 @@ export function createPacemakerRunner(options: RunnerOptions) {
     newestRead: reader.newestRead,
     /** Like `read`, but also queries Corosync for links, votes and the witness. */
     readAll: reader.readAll,
-    /** Compares the live CIB with the policy. Rejects with `PacemakerError` while Pacemaker is down. */
+    /** Compares the live CIB with the policy. Rejects with `ProgramError` while Pacemaker is down. */
     async inspect(policy: MscsPolicy) {
       const live = await cib();
       return inspectCib(live, modelFor(live, policy));

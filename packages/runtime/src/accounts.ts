@@ -1,5 +1,5 @@
 /** Looks up users and groups with `getent`, which also knows those of LDAP and other directories. */
-import { runCommand } from "./run-command.ts";
+import { runCommand } from "./run-program.ts";
 
 export interface Account {
   uid: number;
@@ -31,9 +31,9 @@ async function lookUp(database: "passwd" | "group", name: string): Promise<strin
   const key = `${database} ${name}`;
   const known = found.get(key);
   if (known && performance.now() - known.at < maxAgeMs) return known.fields;
-  const { exitCode, stdout } = await runCommand("getent", [database, name]);
+  const { code, stdout } = await runCommand("getent", [database, name]);
   // A directory that does not answer has not removed the account.
-  const fields = exitCode === 0 ? stdout.split(":") : exitCode === null ? known?.fields : undefined;
+  const fields = code === 0 ? stdout.split(":") : code === null ? known?.fields : undefined;
   if (fields) found.set(key, { fields, at: performance.now() });
   return fields ?? null;
 }

@@ -9,7 +9,7 @@ import { errorText } from "@bulkhead/core/fleet";
 import type { HookRun } from "@bulkhead/core/wlbs";
 import { type Account, findAccount } from "./accounts.ts";
 import { openOutputPipe } from "./output-pipe.ts";
-import { runCommand } from "./run-command.ts";
+import { runCommand } from "./run-program.ts";
 import { runScript, scriptEnvironment } from "./run-script.ts";
 import { serviceDirectory, shellWords } from "./transient-unit.ts";
 

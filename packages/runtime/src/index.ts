@@ -2,21 +2,18 @@
 
 export * from "./after-exit.ts";
 export * from "./boot.ts";
-export * from "./clock.ts";
 export type * from "./database-module.ts";
 export * from "./disk-usage.ts";
 export * from "./health.ts";
 export * from "./hook-launcher.ts";
 export * from "./local-socket.ts";
 export * from "./logger.ts";
+export * from "./machine.ts";
 export * from "./next-read.ts";
 export * from "./observations.ts";
-export * from "./queue.ts";
-export * from "./run-command.ts";
 export * from "./run-script.ts";
 export * from "./server-processes.ts";
 export * from "./service-module.ts";
 export * from "./state-file.ts";
 export * from "./task-loop.ts";
-export * from "./transient-unit.ts";
 export * from "./wake-timer.ts";

@@ -5,7 +5,6 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { type LocalServer, requestLocalServer, startLocalServer } from "./local-socket.ts";
 import { silentLogger } from "./logger.ts";
-import { runCommand } from "./run-command.ts";
 
 let folder: string;
 let server: LocalServer | null = null;
@@ -57,14 +56,4 @@ it("rejects if nothing is listening or the request times out", async () => {
   await expect(requestLocalServer(path(), {}, { timeoutMs: 100 })).rejects.toThrow(/ENOENT/);
   await start(() => new Promise(() => undefined));
   await expect(requestLocalServer(path(), {}, { timeoutMs: 50 })).rejects.toThrow(/no response within 50 ms/);
-});
-
-it("runs a program without a shell, and returns a null exit code if it is missing", async () => {
-  expect(await runCommand("echo", ["$HOME;", "a b"])).toEqual({
-    exitCode: 0,
-    stdout: "$HOME; a b\n",
-    stderr: "",
-  });
-  expect(await runCommand("sh", ["-c", "exit 3"])).toMatchObject({ exitCode: 3 });
-  expect(await runCommand("no-such-program-here", [])).toMatchObject({ exitCode: null });
 });

@@ -4,7 +4,7 @@ import { userInfo } from "node:os";
 import { dirname } from "node:path";
 import { expect, it } from "vitest";
 import { openOutputPipe } from "./output-pipe.ts";
-import { runCommand } from "./run-command.ts";
+import { runCommand } from "./run-program.ts";
 
 it.each([
   ['echo one >"$0"; (sleep 0.2; echo two >&3) 3>"$0"', "one\ntwo\n"],

@@ -6,7 +6,7 @@ import { randomUUID } from "node:crypto";
 import { chmodSync, chownSync, closeSync, constants, mkdirSync, openSync, rmSync } from "node:fs";
 import { Socket } from "node:net";
 import type { Account } from "./accounts.ts";
-import { runCommand } from "./run-command.ts";
+import { runCommand } from "./run-program.ts";
 
 export interface OutputPipe {
   path: string;
@@ -25,8 +25,8 @@ export async function openOutputPipe(
   mkdirSync(directory);
   try {
     chmodSync(directory, 0o711);
-    const { exitCode, stderr } = await runCommand("mkfifo", ["-m", "600", path]);
-    if (exitCode !== 0) throw new Error(`cannot create a pipe for its output: ${stderr.trim()}`);
+    const { code, stderr } = await runCommand("mkfifo", ["-m", "600", path]);
+    if (code !== 0) throw new Error(`cannot create a pipe for its output: ${stderr.trim()}`);
     const reader = new Socket({
       fd: openSync(path, constants.O_RDONLY | constants.O_NONBLOCK),
       writable: false,

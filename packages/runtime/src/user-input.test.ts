@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from "vitest";
-import { runCommand } from "./run-command.ts";
+import { runCommand } from "./run-program.ts";
 import { readLimited } from "./user-input.ts";
 
 it("stops reading an endless file", () => {

@@ -8,8 +8,8 @@ const allowed: Record<string, readonly string[]> = {
   "packages/core": [],
   "packages/spec": ["core"],
   "packages/protocol": ["core"],
-  "packages/nft": ["core"],
-  "packages/pacemaker": ["core"],
+  "packages/nft": ["core", "runtime/machine"],
+  "packages/pacemaker": ["core", "runtime/machine"],
   "packages/db": ["core"],
   "packages/net": ["core/fleet"],
   "packages/runtime": ["core/fleet", "protocol", "net", "types:core"],
@@ -114,7 +114,7 @@ const forTests = ["testkit", "net", "nft/testing"];
 const forTestsIn: Record<string, readonly string[]> = {
   "agents/node": ["core/doctor", "core/pools", "core/proposal"],
   "agents/wlbs": ["core/fields", "core/plan", "spec"],
-  "apps/cli": ["core/mscs", "core/plan"],
+  "apps/cli": ["core/mscs", "core/plan", "runtime/machine"],
   scripts: ["core/fields", "core/plan"],
 };
 

@@ -27,7 +27,7 @@ const places: readonly Place[] = [
       "e2e/",
       "scripts/",
     ],
-    cure: "use the runner of packages/nft or packages/pacemaker, or give the program a home and list it here",
+    cure: "use a runner of packages/runtime, or give the program a home and list it here",
   },
   {
     what: "a socket is opened",

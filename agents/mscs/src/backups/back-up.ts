@@ -1,9 +1,9 @@
 /** Takes a backup, on request or for a timer, and records whether it has failed. */
+
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorText, escapeControls, type Repository } from "@bulkhead/core/fleet";
-import type { Execute, Execution } from "@bulkhead/pacemaker";
-import { replaceFile } from "../files.ts";
+import { type Execute, type Execution, replaceFile } from "@bulkhead/runtime";
 import { asPostgres } from "../inspector/postgres/access.ts";
 import type { Host } from "./context.ts";
 import { asOwner, backupConfigFile, outputOf, pgBackRestOptions, type Stanza, untimed } from "./programs.ts";

@@ -1,4 +1,5 @@
 /** Backs a real database up with pgBackRest, sabotages the repository, and restores to a point in time. The tests build on each other. */
+
 import {
   existsSync,
   globSync,
@@ -12,7 +13,7 @@ import {
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { DatabaseTask, Mark, TaskState } from "@bulkhead/core/mscs";
-import { execute } from "@bulkhead/pacemaker";
+import { execute } from "@bulkhead/runtime";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { canRunBackups, Site, stanza, target } from "../testing/backup-site.ts";
 import { answerBackupRequest, applyRepositories } from "./index.ts";

@@ -2,8 +2,7 @@
 import type { Repository } from "@bulkhead/core/fleet";
 import { declaredDirectory } from "@bulkhead/core/mscs";
 import type { NodePolicy } from "@bulkhead/core/plan";
-import { type Execute, execute } from "@bulkhead/pacemaker";
-import { type Logger, silentLogger } from "@bulkhead/runtime";
+import { type Execute, execute, type Logger, silentLogger } from "@bulkhead/runtime";
 
 /** The answer of the resource agent's action `locate`. */
 export interface Installation {

@@ -1,6 +1,7 @@
 /** Runs pgBackRest and other programs as PostgreSQL's user, who owns everything that they touch. */
+
 import { join } from "node:path";
-import type { Execute, ExecuteOptions, Execution } from "@bulkhead/pacemaker";
+import type { Execute, ExecuteOptions, Execution } from "@bulkhead/runtime";
 import { asPostgres } from "../inspector/postgres/access.ts";
 import type { BackupPaths } from "./context.ts";
 

@@ -1,7 +1,8 @@
 /** Sets a node's data aside, and puts a staged restore in its place. It can begin again after an interruption, and deletes no data. */
+
 import { lchown, mkdir, rename, rmdir, stat } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { type Execute, executeOk } from "@bulkhead/pacemaker";
+import { type Execute, executeOk } from "@bulkhead/runtime";
 import { asPostgres } from "../inspector/postgres/access.ts";
 import type { Installation } from "./context.ts";
 import { exists, untimed } from "./programs.ts";

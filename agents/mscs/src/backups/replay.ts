@@ -4,8 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { historyName, type StoredBackup, type Timeline } from "@bulkhead/core/mscs";
-import { type Execution, executeOk } from "@bulkhead/pacemaker";
-import { shellWords } from "@bulkhead/runtime";
+import { type Execution, executeOk, shellWords } from "@bulkhead/runtime";
 import { asPostgres } from "../inspector/postgres/access.ts";
 import {
   asOwner,

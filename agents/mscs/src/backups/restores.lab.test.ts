@@ -1,4 +1,5 @@
 /** The histories in which a backup or a restore has gone wrong, with real pgBackRest and PostgreSQL. The tests build on each other. */
+
 import {
   chownSync,
   existsSync,
@@ -13,7 +14,7 @@ import {
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { backupNeed, lsnOf, parseSegment, stampAcross, type TaskState } from "@bulkhead/core/mscs";
-import { execute } from "@bulkhead/pacemaker";
+import { execute } from "@bulkhead/runtime";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { canRunBackups, Site, stanza, target } from "../testing/backup-site.ts";
 import { asOwner, configFile } from "./programs.ts";

@@ -1,10 +1,10 @@
 /** Keeps backups and restores from filling a disk that others write to. */
+
 import { statfs } from "node:fs/promises";
 import { dirname } from "node:path";
 import { reserveOf, roomForCopy } from "@bulkhead/core/mscs";
-import type { Execute } from "@bulkhead/pacemaker";
+import { type Execute, unsandboxed } from "@bulkhead/runtime";
 import { asPostgres, hiddenBySandbox, shell } from "../inspector/postgres/access.ts";
-import { unsandboxed } from "../outside-sandbox.ts";
 
 const megabyte = 1024 * 1024;
 const watchMs = 250;

@@ -1,13 +1,12 @@
 /** Brings pgBackRest's files and units in line with the repositories in the machine's policy. */
+
 import { chown, mkdir, readFile, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Repository } from "@bulkhead/core/fleet";
 import { archiveScript, declaredDatabases } from "@bulkhead/core/mscs";
 import { resolveSecrets, secretsUsedBy } from "@bulkhead/core/secrets";
-import { executeOk } from "@bulkhead/pacemaker";
 import type { BundleSecrets } from "@bulkhead/protocol";
-import { readOrNull, replaceFile, writeIfChanged } from "../files.ts";
-import { unsandboxed } from "../outside-sandbox.ts";
+import { executeOk, readOrNull, replaceFile, unsandboxed, writeIfChanged } from "@bulkhead/runtime";
 import { archiveScriptText } from "./archive-script.ts";
 import { resultsDirectory } from "./back-up.ts";
 import { clientsOf, configText, type Member, nodesText, tlsFiles } from "./config-text.ts";

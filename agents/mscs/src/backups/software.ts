@@ -1,10 +1,17 @@
 /** Installs pgBackRest, and the PostgreSQL server that a backup machine needs for its restore tests. */
+
 import { mkdir, rm, stat, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
 import { firstVersionWith, hasFeature } from "@bulkhead/core/mscs";
-import { type Execute, executeOk, missingPrograms, searchPath, thisDistribution } from "@bulkhead/pacemaker";
-import { unsandboxed } from "../outside-sandbox.ts";
+import {
+  type Execute,
+  executeOk,
+  missingPrograms,
+  searchPath,
+  thisDistribution,
+  unsandboxed,
+} from "@bulkhead/runtime";
 
 const noClusterFile = "/etc/postgresql-common/createcluster.d/bulkhead.conf";
 

@@ -1,7 +1,8 @@
 /** The directory beside a node's data in which a restore is staged, and the files that say how far it is. */
+
 import { rmdir } from "node:fs/promises";
 import { join } from "node:path";
-import type { Execute } from "@bulkhead/pacemaker";
+import type { Execute } from "@bulkhead/runtime";
 import { asOwner, emptyDirectory, exists } from "./programs.ts";
 
 export const stagingOf = (data: string): string => `${data}.bulkhead-restore`;

@@ -1,7 +1,8 @@
 /** Runs one task to its end in its own unit, and records the result. Its argument is the directory of the task's record, or a timer's backup. */
+
 import { errorText, escapeControls } from "@bulkhead/core/fleet";
 import type { TaskState } from "@bulkhead/core/mscs";
-import { execute } from "@bulkhead/pacemaker";
+import { execute } from "@bulkhead/runtime";
 import { backUp, type ScheduledBackup } from "./back-up.ts";
 import { replaceData } from "./replace-data.ts";
 import { finishRestore, prepareRestore } from "./restore.ts";

@@ -1,8 +1,9 @@
 /** The record of a task, which the agent and the task's own program share. */
+
 import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { DatabaseTask, TaskState } from "@bulkhead/core/mscs";
-import { readOrNull, replaceFile } from "../files.ts";
+import { readOrNull, replaceFile } from "@bulkhead/runtime";
 import type { BackupPaths, Installation } from "./context.ts";
 
 const keptMs = 30 * 86_400_000;

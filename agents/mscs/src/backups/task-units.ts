@@ -1,9 +1,9 @@
 /** Starts, watches and stops tasks. Each runs in a transient unit, which outlives the agent and is outside its sandbox. */
+
 import { join } from "node:path";
 import { errorText, fixedLanguage } from "@bulkhead/core/fleet";
 import type { DatabaseTask, TaskState } from "@bulkhead/core/mscs";
-import { executeOk } from "@bulkhead/pacemaker";
-import { unsandboxed } from "../outside-sandbox.ts";
+import { executeOk, unsandboxed } from "@bulkhead/runtime";
 import { backupPlaceOf } from "./back-up.ts";
 import { type Host, installationOf, repositoryOfGroup, repositoryOfStanza } from "./context.ts";
 import { emptyDirectory, outputOf } from "./programs.ts";

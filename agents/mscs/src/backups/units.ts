@@ -1,9 +1,9 @@
 /** The systemd units of pgBackRest's server and of the scheduled backups, which need no running agent or controller. */
+
 import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { backupUnit, type Repository } from "@bulkhead/core/fleet";
-import { executeOk } from "@bulkhead/pacemaker";
-import { readOrNull, writeIfChanged } from "../files.ts";
+import { executeOk, readOrNull, writeIfChanged } from "@bulkhead/runtime";
 import { backupPlaceOf, type ScheduledBackup } from "./back-up.ts";
 import type { BackupPaths, Host } from "./context.ts";
 import { configFile, withoutTimeouts } from "./programs.ts";

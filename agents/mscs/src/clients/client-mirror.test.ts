@@ -2,8 +2,7 @@
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
-import { execute } from "@bulkhead/pacemaker";
-import { silentLogger } from "@bulkhead/runtime";
+import { execute, silentLogger } from "@bulkhead/runtime";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { canRunOcf, ocfAgents, shellProgram } from "../testing/ocf-agent.ts";
 import { createClientMirror } from "./client-mirror.ts";

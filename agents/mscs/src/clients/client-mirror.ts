@@ -1,8 +1,7 @@
 /** Keeps the rules of mirror-rules.ts in the kernel, also after a firewall's reload. They work while the agent is down. */
 import { errorText } from "@bulkhead/core/fleet";
 import { groupAddresses, type MscsPolicy } from "@bulkhead/core/mscs";
-import { type Execute, executeOk } from "@bulkhead/pacemaker";
-import type { Clock, Logger } from "@bulkhead/runtime";
+import { type Clock, type Execute, executeOk, type Logger } from "@bulkhead/runtime";
 import { type Family, mirrorRules, removal, tableOf } from "./mirror-rules.ts";
 
 const periodMs = 15_000;

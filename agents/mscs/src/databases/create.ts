@@ -1,6 +1,7 @@
 /** Creates an application's user and database, or the user with which another pair follows this one. */
+
 import { createHmac, hash, pbkdf2Sync, randomBytes } from "node:crypto";
-import type { Execution } from "@bulkhead/pacemaker";
+import type { Execution } from "@bulkhead/runtime";
 import { errorOf, identifier, literal, queryLocally, runLocally, runRemotely } from "./sql.ts";
 import { type Machine, runningLayout, type Target } from "./target.ts";
 

@@ -1,11 +1,11 @@
 /** Writes the settings, clients and source of a database to the files that its resource agent reads. */
+
 import { hash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { chown, open, readdir, rename, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { type DeclaredDatabase, hasDeclarations, hbaLines, type Source } from "@bulkhead/core/mscs";
-import { executeOk, makeDirectory } from "@bulkhead/pacemaker";
-import { readOrNull, writeIfChanged } from "../files.ts";
+import { executeOk, makeDirectory, readOrNull, writeIfChanged } from "@bulkhead/runtime";
 import { type Connection, conninfo } from "./sql.ts";
 import type { Machine, Target } from "./target.ts";
 

@@ -1,8 +1,9 @@
 /** The checks of a source and the facts for a cutover, against a real source and a standby of it. */
+
 import { existsSync, mkdtempSync, rmSync, statSync } from "node:fs";
 import type { Source } from "@bulkhead/core/mscs";
 import { secretReference } from "@bulkhead/core/secrets";
-import { execute } from "@bulkhead/pacemaker";
+import { execute } from "@bulkhead/runtime";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { canRunPostgres, DatabaseNode, freePort } from "../testing/database-node.ts";
 

@@ -2,12 +2,10 @@
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { declaredDirectory } from "@bulkhead/core/mscs";
-import { execute } from "@bulkhead/pacemaker";
-import type { AppliedPolicy, CreateDatabases } from "@bulkhead/runtime";
+import { type AppliedPolicy, type CreateDatabases, execute, unsandboxed } from "@bulkhead/runtime";
 import { type BackupPaths, defaultPaths } from "../backups/context.ts";
 import { answerBackupRequest, applyRepositories, type BackupContext } from "../backups/index.ts";
 import { layoutOf } from "../inspector/postgres/layout.ts";
-import { unsandboxed } from "../outside-sandbox.ts";
 import { createDatabaseModule } from "./module.ts";
 import { locate, pairOf, requireTarget } from "./target.ts";
 

@@ -1,7 +1,8 @@
 /** The declared files and the requests to a primary, against a real server. */
+
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { totalmem } from "node:os";
-import { execute, startDialog } from "@bulkhead/pacemaker";
+import { execute, startDialog } from "@bulkhead/runtime";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { asPostgres, createReader } from "../inspector/postgres/access.ts";
 import { examineInstallation } from "../inspector/postgres/installation.ts";

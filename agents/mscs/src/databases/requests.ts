@@ -1,7 +1,8 @@
 /** Leaves requests for a database's resource agent on this node. It has room for one at a time. */
+
 import { errorText } from "@bulkhead/core/fleet";
 import { leaveRequest, reportedAttribute, withFleetNames } from "@bulkhead/pacemaker";
-import { waitUntil } from "../wait.ts";
+import { waitUntil } from "@bulkhead/runtime";
 import { queryLocally } from "./sql.ts";
 import { type Machine, runningLayout, type Target } from "./target.ts";
 

@@ -1,7 +1,8 @@
 /** Reads the end of a PostgreSQL server's log files. It does so as postgres, which could otherwise link them to any file. */
+
 import { type MscsPolicy, postgresResources, resourceId } from "@bulkhead/core/mscs";
-import type { Execute } from "@bulkhead/pacemaker";
 import type { JournalEntry, JournalPage, JournalQuery } from "@bulkhead/protocol";
+import type { Execute } from "@bulkhead/runtime";
 import { asPostgres, shell } from "../inspector/postgres/access.ts";
 import { logEntries } from "./log-entries.ts";
 import { findTarget, locate, type Machine, runnerFor } from "./target.ts";

@@ -1,8 +1,9 @@
 /** Signs of session state in a real server's idle connections. */
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
-import { execute } from "@bulkhead/pacemaker";
+import { execute } from "@bulkhead/runtime";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { canRunPostgres, DatabaseNode, freePort, programs } from "../testing/database-node.ts";
 

@@ -1,5 +1,5 @@
 /** Runs SQL with psql, on this node's server or on another one. Statements and passwords never appear in arguments. */
-import type { Execute, Execution } from "@bulkhead/pacemaker";
+import type { Execute, Execution } from "@bulkhead/runtime";
 import { asPostgres } from "../inspector/postgres/access.ts";
 import { psqlCommand, type Server } from "../inspector/postgres/queries.ts";
 

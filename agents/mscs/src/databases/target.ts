@@ -1,8 +1,7 @@
 /** One replicated database on this node, and the parts of the machine that its handlers use. */
 import { type DeclaredDatabase, declaredDatabases, type MscsPolicy, resourceId } from "@bulkhead/core/mscs";
 import type { NodePolicy } from "@bulkhead/core/plan";
-import { type Execute, executeOk } from "@bulkhead/pacemaker";
-import type { Clock, Logger } from "@bulkhead/runtime";
+import { type Clock, type Execute, executeOk, type Logger } from "@bulkhead/runtime";
 import { hiddenBySandbox } from "../inspector/postgres/access.ts";
 import type { layoutOf } from "../inspector/postgres/layout.ts";
 import type { Layout } from "../inspector/postgres/queries.ts";

@@ -1,4 +1,5 @@
 /** Fences the other node for a drill, through Pacemaker, as a real failure would. */
+
 import { errorText } from "@bulkhead/core/fleet";
 import {
   type ClusterView,
@@ -10,8 +11,9 @@ import {
   peerOf,
 } from "@bulkhead/core/mscs";
 import { secretMasker } from "@bulkhead/core/secrets";
-import { execute, withFleetNames } from "@bulkhead/pacemaker";
+import { withFleetNames } from "@bulkhead/pacemaker";
 import type { CommandResult } from "@bulkhead/protocol";
+import { execute } from "@bulkhead/runtime";
 import type { Member } from "../member.ts";
 
 const withState = (state: FenceReport["state"]): FenceReport => ({ state, failedDevices: [], error: "" });

@@ -2,8 +2,9 @@
  * Pacemaker stops for good when it hears that its own node was fenced. In a drill, that happens if the device resets nothing, or if
  * the node boots before its peer has noticed the loss.
  */
-import { type Execute, executeOk } from "@bulkhead/pacemaker";
+
 import type { CommandResult } from "@bulkhead/protocol";
+import { type Execute, executeOk } from "@bulkhead/runtime";
 
 /** CRM_EX_FATAL. */
 const shutOutStatus = "100";

@@ -1,4 +1,5 @@
 /** Collects the evidence for which machine this node's fence devices switch. It changes nothing. */
+
 import { lookup } from "node:dns/promises";
 import {
   type FenceDevice,
@@ -9,7 +10,7 @@ import {
   type MscsPolicy,
   statusInput,
 } from "@bulkhead/core/mscs";
-import type { Execute } from "@bulkhead/pacemaker";
+import type { Execute } from "@bulkhead/runtime";
 
 /** `policy` has its secrets resolved, and `run` is outside the sandbox. */
 export async function fenceWiringOf(run: Execute, policy: MscsPolicy, node: string): Promise<FenceWiring> {

@@ -1,10 +1,12 @@
 /** Detecting a foreign pair from its files, using the real Pacemaker tools on a stored CIB. */
+
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { samplePair } from "@bulkhead/core/mscs/testing/sample";
-import { corosyncConf, type Execute, execute, missingPrograms } from "@bulkhead/pacemaker";
+import { corosyncConf } from "@bulkhead/pacemaker";
+import { type Execute, execute, missingPrograms } from "@bulkhead/runtime";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { handleUnpairedCommand, readAdoption, readForeignPair } from "./foreign.ts";
 

@@ -2,6 +2,7 @@
  * Detects a cluster on this node that Bulkhead did not set up, and evaluates it for adoption. Everything here
  * is read-only.
  */
+
 import { readFile } from "node:fs/promises";
 import { networkInterfaces } from "node:os";
 import { errorText, inSubnet, networkOf, parseCidr } from "@bulkhead/core/fleet";
@@ -10,14 +11,12 @@ import {
   adoptCib,
   type CorosyncSettings,
   createLiveReader,
-  type Execute,
-  execute,
-  executeOk,
   parseXml,
   readForeignCorosync,
   readTokenMs,
 } from "@bulkhead/pacemaker";
 import { type CommandResult, type CommandVerb } from "@bulkhead/protocol";
+import { type Execute, execute, executeOk } from "@bulkhead/runtime";
 import { handleAgents, handleInspect } from "../inspector/handlers.ts";
 import { firstOutputLine } from "../inspector/machine.ts";
 import { testDevice } from "../inspector/test-device.ts";

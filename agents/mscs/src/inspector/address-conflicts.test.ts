@@ -2,9 +2,11 @@
  * Address conflicts are detected before the pair takes an address, and the pair's own addresses are not
  * mistaken for one.
  */
+
 import { compileCib } from "@bulkhead/core/mscs";
 import { samplePair } from "@bulkhead/core/mscs/testing/sample";
-import { execute, newCib, parseXml } from "@bulkhead/pacemaker";
+import { newCib, parseXml } from "@bulkhead/pacemaker";
+import { execute } from "@bulkhead/runtime";
 import { expect, it } from "vitest";
 import { type AddressCheckOptions, refuseAddressConflicts } from "./address-conflicts.ts";
 

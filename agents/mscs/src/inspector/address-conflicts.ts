@@ -2,11 +2,12 @@
  * Checks that an address is unused before the pair first gets it. The resource agents do not check this, and
  * an address conflict would persist indefinitely.
  */
+
 import { networkInterfaces } from "node:os";
 import { canonicalAddress } from "@bulkhead/core/fleet";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
-import { type Execute, renderXml, type XmlElement } from "@bulkhead/pacemaker";
-import { readTextOrEmpty } from "../files.ts";
+import { renderXml, type XmlElement } from "@bulkhead/pacemaker";
+import { type Execute, readTextOrEmpty } from "@bulkhead/runtime";
 import { resolveLocalInterfaces } from "../local-interfaces.ts";
 import { arpLookup, findMac, isIpv6 } from "./facts/network.ts";
 

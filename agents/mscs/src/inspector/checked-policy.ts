@@ -5,8 +5,7 @@
  */
 import { createHash } from "node:crypto";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
-import type { Logger } from "@bulkhead/runtime";
-import { readOrNull, writeIfChanged } from "../files.ts";
+import { type Logger, readOrNull, writeIfChanged } from "@bulkhead/runtime";
 
 export interface PolicyCheck {
   /** Stores the last policy that passed, with the values that were resolved on this node. */

@@ -1,9 +1,10 @@
 /** Handles `mscs.inspect` and `mscs.agents`. Both also work on a machine that has no policy yet. */
+
 import { errorText } from "@bulkhead/core/fleet";
 import { resolveSecrets } from "@bulkhead/core/secrets";
-import { describeAgent, type Execute, execute, installedAgents } from "@bulkhead/pacemaker";
+import { describeAgent, installedAgents } from "@bulkhead/pacemaker";
 import { type CommandResult, parseMscsPolicy } from "@bulkhead/protocol";
-import { unsandboxed } from "../outside-sandbox.ts";
+import { type Execute, execute, unsandboxed } from "@bulkhead/runtime";
 import { type InspectOptions, inspectNode, inspectWitness } from "./facts/node-facts.ts";
 import { readinessOf } from "./prerequisites/readiness.ts";
 

@@ -1,4 +1,5 @@
 /** Collects facts about the machine: operating system, programs, resource agents and units. Read-only. */
+
 import { lstat } from "node:fs/promises";
 import { machine, release } from "node:os";
 import { type Distribution, extractVersion, installCommand, type Requirement } from "@bulkhead/core/fleet";
@@ -9,9 +10,14 @@ import {
   primitivesOf,
   type SystemFacts,
 } from "@bulkhead/core/mscs";
-import { type Execute, execute, missingPrograms, thisDistribution } from "@bulkhead/pacemaker";
-import { readTextOrEmpty } from "../files.ts";
-import { unsandboxed } from "../outside-sandbox.ts";
+import {
+  type Execute,
+  execute,
+  missingPrograms,
+  readTextOrEmpty,
+  thisDistribution,
+  unsandboxed,
+} from "@bulkhead/runtime";
 
 /** Access to the machine, which tests override. */
 export interface Machine {

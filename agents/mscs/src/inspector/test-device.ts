@@ -1,9 +1,10 @@
 /** Handles `mscs.testDevice`: asks a fence device that is not deployed yet whether the other node is on. */
+
 import { existsSync } from "node:fs";
 import { installCommand } from "@bulkhead/core/fleet";
 import { isProposedDevice } from "@bulkhead/core/mscs/fence-forms";
-import { type Execute, thisDistribution } from "@bulkhead/pacemaker";
 import type { CommandResult } from "@bulkhead/protocol";
+import { type Execute, thisDistribution } from "@bulkhead/runtime";
 import { queryDevice } from "./facts/storage.ts";
 
 export async function testDevice(

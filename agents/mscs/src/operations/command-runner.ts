@@ -15,8 +15,7 @@ import {
   resolvePairCommand,
 } from "@bulkhead/core/mscs";
 import type { PacemakerRunner } from "@bulkhead/pacemaker";
-import type { Logger } from "@bulkhead/runtime";
-import type { WaitContext } from "../wait.ts";
+import type { Logger, WaitContext } from "@bulkhead/runtime";
 import { Handover } from "./handover.ts";
 import { type OperationStore } from "./operation-store.ts";
 import type { OperationPlan, OperationTools } from "./plan.ts";

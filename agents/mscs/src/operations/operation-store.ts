@@ -1,8 +1,7 @@
 /** Stores this node's running and recent operations on disk, so that they survive an agent restart. */
 import { join } from "node:path";
 import type { PairOperation } from "@bulkhead/core/mscs";
-import { createSerialQueue } from "@bulkhead/runtime";
-import { readOrNull, replaceFile } from "../files.ts";
+import { createSerialQueue, readOrNull, replaceFile } from "@bulkhead/runtime";
 
 /** Limits imposed by the status report. */
 const maxOperations = 16;

@@ -1,12 +1,13 @@
 /** Commands against a fake Pacemaker: each runs to completion, one at a time, and leaves nothing behind. */
+
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { PairCommand, PairOperation } from "@bulkhead/core/mscs";
 import { primary, replica, replicatedGroup, staleReplica } from "@bulkhead/core/mscs/testing/sample-replicas";
 import { renderXml } from "@bulkhead/pacemaker";
+import { readOrNull } from "@bulkhead/runtime";
 import { expect, it, vi } from "vitest";
-import { readOrNull } from "../files.ts";
 import { authkey, createHarness, type Harness, nodePolicy, policy } from "../testing/harness.ts";
 
 const secrets = { corosyncAuthkey: authkey };

@@ -1,8 +1,9 @@
 /** Runs the steps of a plan in order, until it completes, fails or times out. */
+
 import { errorText } from "@bulkhead/core/fleet";
 import { type ClusterView, type PairOperation, renderProgress } from "@bulkhead/core/mscs";
 import type { PacemakerRunner } from "@bulkhead/pacemaker";
-import { sleep, type WaitContext } from "../wait.ts";
+import { sleep, type WaitContext } from "@bulkhead/runtime";
 import type { Handover } from "./handover.ts";
 import type { OperationStore } from "./operation-store.ts";
 import type { OperationPlan, OperationStep } from "./plan.ts";

@@ -1,9 +1,9 @@
 /** Double-checks an admin's confirmation that the other node is off, by probing it on the network. */
+
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { MscsPolicy, PairCommand } from "@bulkhead/core/mscs";
 import { tryConnect } from "@bulkhead/net";
-import { execute } from "@bulkhead/pacemaker";
-import { unsandboxed } from "../outside-sandbox.ts";
+import { execute, unsandboxed } from "@bulkhead/runtime";
 
 export type AddressProbe = (address: string) => Promise<boolean>;
 

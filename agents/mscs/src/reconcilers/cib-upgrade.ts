@@ -21,8 +21,7 @@ import {
   withRevision,
   type XmlElement,
 } from "@bulkhead/pacemaker";
-import type { Clock, Logger } from "@bulkhead/runtime";
-import { sleep } from "../wait.ts";
+import { type Clock, type Logger, sleep } from "@bulkhead/runtime";
 
 /** Pacemaker manages the resources again after this long, even if both agents have died. */
 const holdMs = 300_000;

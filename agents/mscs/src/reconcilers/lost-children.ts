@@ -5,8 +5,8 @@
  */
 import { readFileSync } from "node:fs";
 import { errorText } from "@bulkhead/core/fleet";
-import { type DaemonState, processStat, runningDaemons } from "@bulkhead/pacemaker";
-import type { Clock, Logger } from "@bulkhead/runtime";
+import { type DaemonState, runningDaemons } from "@bulkhead/pacemaker";
+import { type Clock, type Logger, processStat } from "@bulkhead/runtime";
 
 const affected = ["pacemaker-fenced", "pacemaker-controld"];
 const periodMs = 5_000;

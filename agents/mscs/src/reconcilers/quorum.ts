@@ -2,12 +2,13 @@
  * Ends a forced quorum when the other node or the witness is back: restores the witness's vote and starts
  * corosync-qdevice. All state is read from Corosync, so a restarted agent continues.
  */
+
 import { errorText } from "@bulkhead/core/fleet";
 import type { ClusterView } from "@bulkhead/core/mscs";
 import { tryConnect } from "@bulkhead/net";
+import { waitUntil } from "@bulkhead/runtime";
 import type { SetupTools } from "../setup/bring-up.ts";
 import { preserveQuorumDuring } from "../setup/forced-quorum.ts";
-import { waitUntil } from "../wait.ts";
 
 const periodMs = 2_000;
 const connectTimeoutMs = 1_000;

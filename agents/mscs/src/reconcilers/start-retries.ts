@@ -14,10 +14,9 @@ import {
   stateOn,
   stepRetry,
 } from "@bulkhead/core/mscs";
-import { execute, type PacemakerActions } from "@bulkhead/pacemaker";
-import type { Clock, Logger } from "@bulkhead/runtime";
+import { type PacemakerActions } from "@bulkhead/pacemaker";
+import { type Clock, execute, type Logger, unsandboxed } from "@bulkhead/runtime";
 import { localInterfaces, resolveLocalInterfaces } from "../local-interfaces.ts";
-import { unsandboxed } from "../outside-sandbox.ts";
 
 /** Paths are checked only this often, because each check starts a transient unit. */
 const pathsPeriodMs = 4_000;

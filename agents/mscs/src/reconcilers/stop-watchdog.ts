@@ -11,9 +11,7 @@ import {
   resourceType,
   stateOn,
 } from "@bulkhead/core/mscs";
-import { type Execute, execute } from "@bulkhead/pacemaker";
-import type { Clock, Logger } from "@bulkhead/runtime";
-import { unsandboxed } from "../outside-sandbox.ts";
+import { type Clock, type Execute, execute, type Logger, unsandboxed } from "@bulkhead/runtime";
 
 const graceMs = 3_000;
 

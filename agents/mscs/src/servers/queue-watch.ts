@@ -3,10 +3,8 @@
 import { errorText } from "@bulkhead/core/fleet";
 import { type GroupServer, groupAddresses, hungMs, type ServerFacts, serverOf } from "@bulkhead/core/mscs";
 import { listensOn, unacceptedMs } from "@bulkhead/core/probes";
-import { execute } from "@bulkhead/pacemaker";
-import { type Clock, describeProcesses, listeningPorts } from "@bulkhead/runtime";
+import { type Clock, describeProcesses, execute, listeningPorts, unsandboxed } from "@bulkhead/runtime";
 import { ListenerCache, readUnaccepted, StallWatch } from "@bulkhead/runtime/probes";
-import { unsandboxed } from "../outside-sandbox.ts";
 
 type Queues = Map<string, NonNullable<ServerFacts["queue"]>>;
 

@@ -21,21 +21,12 @@ import {
   type XmlElement,
 } from "@bulkhead/pacemaker";
 import type { BundleSecrets } from "@bulkhead/protocol";
-import type { Logger } from "@bulkhead/runtime";
+import { type Logger, readOrNull, type WaitContext, waitUntil, writeIfChanged } from "@bulkhead/runtime";
 import type { ClientMirror } from "../clients/client-mirror.ts";
-import {
-  backUpOriginal,
-  type ClusterPaths,
-  hasCib,
-  readOrNull,
-  removeCib,
-  seedCib,
-  writeIfChanged,
-} from "../files.ts";
+import { backUpOriginal, type ClusterPaths, hasCib, removeCib, seedCib } from "../files.ts";
 import { installOcfAgents } from "../ocf-agents.ts";
 import type { AddressProbe } from "../operations/running-peer.ts";
 import type { Triggers } from "../tracker/triggers.ts";
-import { type WaitContext, waitUntil } from "../wait.ts";
 import type { WritePolicy } from "../watchdog/handover.ts";
 import { type WatchdogFencing } from "../watchdog/watchdog-fencing.ts";
 import { writeTermKeys } from "../witness/term-keys.ts";

@@ -2,10 +2,10 @@
  * Writes the policy to the pair's CIB from a single node: Pacemaker's coordinator (DC), or the other node if
  * the coordinator does not. Manual changes are reported, never silently overwritten.
  */
+
 import type { CibModel, MscsPolicy } from "@bulkhead/core/mscs";
 import { modelDigest } from "@bulkhead/pacemaker";
-import { readOrNull, writeIfChanged } from "../files.ts";
-import { sleep } from "../wait.ts";
+import { readOrNull, sleep, writeIfChanged } from "@bulkhead/runtime";
 import type { SetupTools } from "./bring-up.ts";
 import { refuseToUndo } from "./manual-changes.ts";
 import { releaseChangedResources, stopChangedResources } from "./stop-changed.ts";

@@ -1,11 +1,12 @@
 /** New heartbeat addresses reach a running Corosync one link at a time. */
+
 import { readFile, writeFile } from "node:fs/promises";
 import { hostname } from "node:os";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { renderXml } from "@bulkhead/pacemaker";
+import { sleep } from "@bulkhead/runtime";
 import { expect, it } from "vitest";
 import { authkey, createHarness, type Harness, nodePolicy, policy } from "../testing/harness.ts";
-import { sleep } from "../wait.ts";
 
 const secrets = { corosyncAuthkey: authkey };
 const [first, second] = policy.nodes;

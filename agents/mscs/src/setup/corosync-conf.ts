@@ -19,9 +19,15 @@ import {
   needsReload,
   type PacemakerRunner,
 } from "@bulkhead/pacemaker";
-import { createSerialQueue, type Logger } from "@bulkhead/runtime";
-import { type ClusterPaths, readOrNull, writeIfChanged } from "../files.ts";
-import { sleep, type WaitContext } from "../wait.ts";
+import {
+  createSerialQueue,
+  type Logger,
+  readOrNull,
+  sleep,
+  type WaitContext,
+  writeIfChanged,
+} from "@bulkhead/runtime";
+import { type ClusterPaths } from "../files.ts";
 import { preserveQuorumDuring } from "./forced-quorum.ts";
 
 export interface CorosyncConfOptions extends WaitContext {

@@ -4,7 +4,8 @@ import { rm, rmdir } from "node:fs/promises";
 import { dirname } from "node:path";
 import { limitSeconds } from "@bulkhead/core/mscs";
 import { corosyncConfHeader, type PacemakerRunner } from "@bulkhead/pacemaker";
-import { type ClusterPaths, writeIfChanged } from "../files.ts";
+import { writeIfChanged } from "@bulkhead/runtime";
+import { type ClusterPaths } from "../files.ts";
 
 /** In hundredths of a second. It counts from the start of PID 1, because a container shares the kernel's uptime. */
 const bootAge = '$$(($$(cut -d . -f 1 /proc/uptime)00 - $$(cut -d " " -f 22 /proc/1/stat)))';

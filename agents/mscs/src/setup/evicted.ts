@@ -1,6 +1,7 @@
 /** Persists which node of the pair was evicted. */
+
 import { rm } from "node:fs/promises";
-import { readOrNull, writeIfChanged } from "../files.ts";
+import { readOrNull, writeIfChanged } from "@bulkhead/runtime";
 
 /** Returns null if both nodes are members. */
 export async function readEvicted(file: string): Promise<string | null> {

@@ -1,7 +1,8 @@
 /** Reloading Corosync ends a forced quorum. This module keeps the groups running across the reload. */
+
 import { isOutvoted } from "@bulkhead/core/mscs";
 import type { PacemakerRunner } from "@bulkhead/pacemaker";
-import { sleep, type WaitContext, waitUntil } from "../wait.ts";
+import { sleep, type WaitContext, waitUntil } from "@bulkhead/runtime";
 
 /** Pacemaker notices a quorum change within milliseconds. */
 const noticeMs = 500;

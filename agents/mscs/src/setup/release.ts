@@ -2,10 +2,12 @@
  * Removes a node from its pair: moves or stops its groups, stops and disables the daemons, and restores the
  * original files.
  */
+
 import { rm, rmdir } from "node:fs/promises";
 import { join } from "node:path";
 import { corosyncConfHeader, removeKeys, renderXml } from "@bulkhead/pacemaker";
-import { readOrNull, removeCib, removeRingState, restoreOriginal } from "../files.ts";
+import { readOrNull } from "@bulkhead/runtime";
+import { removeCib, removeRingState, restoreOriginal } from "../files.ts";
 import { removeOcfAgents } from "../ocf-agents.ts";
 import { alertPathsIn, removeAlerts } from "../tracker/alert-agent.ts";
 import { removeTermKeys } from "../witness/term-keys.ts";

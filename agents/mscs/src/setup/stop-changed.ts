@@ -1,4 +1,5 @@
 /** Stops the resources that Pacemaker could no longer stop once a policy has changed their parameters. */
+
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import {
   mergeCib,
@@ -7,7 +8,7 @@ import {
   withChangeBans,
   withoutChangeBans,
 } from "@bulkhead/pacemaker";
-import { waitUntil } from "../wait.ts";
+import { waitUntil } from "@bulkhead/runtime";
 import type { SetupTools } from "./bring-up.ts";
 import { stopLimitMs } from "./stop-removed.ts";
 

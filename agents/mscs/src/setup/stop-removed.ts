@@ -3,6 +3,7 @@
  * deleted resources all at once, such as a disk together with the database on it. While they are still
  * configured, it stops them in dependency order.
  */
+
 import type { CibModel, ClusterView, ResourceView } from "@bulkhead/core/mscs";
 import { resourceNameOf } from "@bulkhead/core/mscs";
 import {
@@ -16,7 +17,7 @@ import {
   withoutProbes,
   type XmlElement,
 } from "@bulkhead/pacemaker";
-import { waitUntil } from "../wait.ts";
+import { waitUntil } from "@bulkhead/runtime";
 import type { SetupTools } from "./bring-up.ts";
 
 /** Stopping a database may take its whole timeout. */

@@ -29,16 +29,17 @@ import type {
 } from "@bulkhead/core/mscs";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import { secretReference } from "@bulkhead/core/secrets";
+import type { BundleSecrets } from "@bulkhead/protocol";
 import {
   type Dialog,
   type Execute,
   type Execution,
   execute,
   executeOk,
+  shellWords,
+  silentLogger,
   startDialog,
-} from "@bulkhead/pacemaker";
-import type { BundleSecrets } from "@bulkhead/protocol";
-import { shellWords, silentLogger } from "@bulkhead/runtime";
+} from "@bulkhead/runtime";
 import type { Host } from "../backups/context.ts";
 import { answerBackupRequest, applyRepositories } from "../backups/index.ts";
 import { asOwner, configFile } from "../backups/programs.ts";

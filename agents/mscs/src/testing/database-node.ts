@@ -3,10 +3,17 @@ import { globSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { fileURLToPath } from "node:url";
 import type { DatabaseAnswer, DatabaseRequest, MscsPolicy, ReplicatedResource } from "@bulkhead/core/mscs";
-import { type Execute, execute, executeOk } from "@bulkhead/pacemaker";
 import { readDatabaseAnswer } from "@bulkhead/protocol";
 import { sampleMscsPolicy } from "@bulkhead/protocol/testing/samples";
-import { type AppliedPolicy, type DatabaseModule, silentLogger, systemClock } from "@bulkhead/runtime";
+import {
+  type AppliedPolicy,
+  type DatabaseModule,
+  type Execute,
+  execute,
+  executeOk,
+  silentLogger,
+  systemClock,
+} from "@bulkhead/runtime";
 import { createDatabaseModule } from "../databases/module.ts";
 import { asPostgres } from "../inspector/postgres/access.ts";
 

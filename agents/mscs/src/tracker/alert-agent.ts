@@ -4,10 +4,11 @@
  * cannot fill the disk. A failed write leaves a marker file next to the spool and an error in Pacemaker's
  * log.
  */
+
 import { chmod, chown, mkdir, rm, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { alertDirectory, alertFormatVersion, alertScript, alertSpool } from "@bulkhead/core/mscs";
-import { writeIfChanged } from "../files.ts";
+import { writeIfChanged } from "@bulkhead/runtime";
 
 /**
  * In sh, `ulimit -f` counts 512-byte blocks. Each line is appended with a single write, so lines never

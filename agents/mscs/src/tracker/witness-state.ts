@@ -2,8 +2,10 @@
  * Reads the state of this node's connection to the witness. qdevice sends no notifications, so it is polled
  * more than once a second.
  */
+
 import { requestOverSocket } from "@bulkhead/net";
-import { execute, readQdeviceTool } from "@bulkhead/pacemaker";
+import { readQdeviceTool } from "@bulkhead/pacemaker";
+import { execute } from "@bulkhead/runtime";
 
 const timeoutMs = 2_000;
 

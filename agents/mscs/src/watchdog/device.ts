@@ -1,4 +1,5 @@
 /** Inspects the node's watchdog without opening it, because that would start its timer. */
+
 import { access } from "node:fs/promises";
 import { basename } from "node:path";
 import { forAllDistributions, installCommand } from "@bulkhead/core/fleet";
@@ -9,9 +10,13 @@ import {
   type WatchdogSettings,
   watchdogOf,
 } from "@bulkhead/core/mscs";
-import { type Execute, missingPrograms, thisDistribution } from "@bulkhead/pacemaker";
-import { readTextOrEmpty } from "../files.ts";
-import { unsandboxed } from "../outside-sandbox.ts";
+import {
+  type Execute,
+  missingPrograms,
+  readTextOrEmpty,
+  thisDistribution,
+  unsandboxed,
+} from "@bulkhead/runtime";
 
 export interface WatchdogFacts {
   isSbdInstalled: boolean;

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Execute } from "@bulkhead/pacemaker";
+import type { Execute } from "@bulkhead/runtime";
 import { expect, it, onTestFinished } from "vitest";
 import { driversOf } from "./drivers.ts";
 

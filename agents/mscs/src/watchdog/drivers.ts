@@ -1,12 +1,11 @@
 /** Finds the kernel modules that must be loaded at boot for a watchdog to appear. */
+
 import { existsSync } from "node:fs";
 import { readlink } from "node:fs/promises";
 import { release } from "node:os";
 import { basename } from "node:path";
 import { defaultWatchdogDevice } from "@bulkhead/core/mscs";
-import type { Execute } from "@bulkhead/pacemaker";
-import { readTextOrEmpty } from "../files.ts";
-import { unsandboxed } from "../outside-sandbox.ts";
+import { type Execute, readTextOrEmpty, unsandboxed } from "@bulkhead/runtime";
 import { softdogIdentity } from "./device.ts";
 
 /**

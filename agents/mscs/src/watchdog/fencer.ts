@@ -3,8 +3,8 @@
  * it for good. It then finds no way to fence a lost node, while the CIB says that the watchdog does.
  */
 import { watchdogId } from "@bulkhead/core/mscs";
-import { type Execute, executeOk, missingPrograms, runningDaemons } from "@bulkhead/pacemaker";
-import type { Clock, Logger } from "@bulkhead/runtime";
+import { runningDaemons } from "@bulkhead/pacemaker";
+import { type Clock, type Execute, executeOk, type Logger, missingPrograms } from "@bulkhead/runtime";
 
 /** The daemon may fail and start again at any time. */
 const periodMs = 60_000;

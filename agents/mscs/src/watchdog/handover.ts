@@ -1,4 +1,5 @@
 /** Hands fencing over between the watchdog and fence devices, so that one of them works at all times. */
+
 import {
   type ClusterView,
   fenceDevicesOf,
@@ -14,7 +15,7 @@ import {
   withModel,
   type XmlElement,
 } from "@bulkhead/pacemaker";
-import { type WaitContext, waitUntil } from "../wait.ts";
+import { type WaitContext, waitUntil } from "@bulkhead/runtime";
 
 /** Writes a policy to the CIB. */
 export type WritePolicy = (policy: MscsPolicy) => Promise<unknown>;

@@ -1,6 +1,7 @@
 /** Starts and stops sbd under a running Corosync. Its unit refuses both when it is asked directly. */
-import { type Execute, executeOk, runningDaemons } from "@bulkhead/pacemaker";
-import { unsandboxed } from "../outside-sandbox.ts";
+
+import { runningDaemons } from "@bulkhead/pacemaker";
+import { type Execute, executeOk, unsandboxed } from "@bulkhead/runtime";
 import { hasAnyWatchdog, isSoftdog, isWatching, sbdPid } from "./device.ts";
 import { driversOf } from "./drivers.ts";
 

@@ -23,16 +23,15 @@ import {
   withWatchdogWait,
   type XmlElement,
 } from "@bulkhead/pacemaker";
-import { createSerialQueue, type Logger } from "@bulkhead/runtime";
 import {
-  backUpOriginal,
-  type ClusterPaths,
-  hasCib,
+  createSerialQueue,
+  type Logger,
   readOrNull,
-  restoreOriginal,
+  type WaitContext,
+  waitUntil,
   writeIfChanged,
-} from "../files.ts";
-import { type WaitContext, waitUntil } from "../wait.ts";
+} from "@bulkhead/runtime";
+import { backUpOriginal, type ClusterPaths, hasCib, restoreOriginal } from "../files.ts";
 import { usesDisks } from "./device.ts";
 import { createFencerCheck, type Fencer } from "./fencer.ts";
 import { handOverToDevices, type WritePolicy, withoutRetiredDevices } from "./handover.ts";

@@ -1,7 +1,9 @@
 /** The certificates with which a pair and its witness exchange terms. */
+
 import { rm } from "node:fs/promises";
 import type { BundleSecrets } from "@bulkhead/protocol";
-import { type ClusterPaths, readOrNull, writeIfChanged } from "../files.ts";
+import { readOrNull, writeIfChanged } from "@bulkhead/runtime";
+import { type ClusterPaths } from "../files.ts";
 
 /** Returns true if they changed. A bundle without them has already failed to install those of Corosync. */
 export async function writeTermKeys(

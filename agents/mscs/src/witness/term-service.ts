@@ -1,9 +1,11 @@
 /** Installs the unit that serves the witness's terms (term-program.ts), while a pair needs them. */
+
 import { mkdir, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import type { Units } from "@bulkhead/pacemaker";
 import type { BundleSecrets } from "@bulkhead/protocol";
-import { type ClusterPaths, readOrNull, writeIfChanged } from "../files.ts";
+import { readOrNull, writeIfChanged } from "@bulkhead/runtime";
+import { type ClusterPaths } from "../files.ts";
 import { removeTermKeys, writeTermKeys } from "./term-keys.ts";
 
 const unit = "bulkhead-terms";

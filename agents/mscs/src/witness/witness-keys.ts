@@ -1,12 +1,8 @@
 /** Installs the TLS certificates for the connection between a pair and its witness. */
-import {
-  execute,
-  installKeys,
-  MissingToolError,
-  missingPrograms,
-  type NssLocation,
-} from "@bulkhead/pacemaker";
+
+import { installKeys, type NssLocation } from "@bulkhead/pacemaker";
 import type { BundleSecrets } from "@bulkhead/protocol";
+import { execute, MissingToolError, missingPrograms } from "@bulkhead/runtime";
 
 const programs = ["certutil", "pk12util", "openssl"];
 

@@ -5,24 +5,22 @@
 import { errorText, pairsWithTerms } from "@bulkhead/core/fleet";
 import {
   createUnits,
-  execute,
-  MissingToolError,
-  missingPrograms,
   raiseDaemonPriority,
   removeKeys,
   runningDaemons,
   type Units,
 } from "@bulkhead/pacemaker";
 import type { BundleSecrets, CommandResult, StatusReport } from "@bulkhead/protocol";
-import type { ModuleContext, ServiceModule } from "@bulkhead/runtime";
 import {
-  backUpOriginal,
-  type ClusterPaths,
-  clusterPaths,
+  execute,
+  MissingToolError,
+  type ModuleContext,
+  missingPrograms,
   readOrNull,
-  restoreOriginal,
+  type ServiceModule,
   writeIfChanged,
-} from "../files.ts";
+} from "@bulkhead/runtime";
+import { backUpOriginal, type ClusterPaths, clusterPaths, restoreOriginal } from "../files.ts";
 import { handleInspect } from "../inspector/handlers.ts";
 import { installPackages } from "../packages.ts";
 import { removeTerms, serveTerms } from "./term-service.ts";

@@ -1,9 +1,9 @@
 /** Local commands without a controller: the real command line and socket, with a recording service module. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { runWithLongTimeout } from "@bulkhead/runtime";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { AgentFixture, mscsForUs, wlbsPolicy } from "../testing/agent-fixture.ts";
-import { runProgram } from "../testing/run-program.ts";
 import { exitCodeOf } from "./local-client.ts";
 
 let fixture: AgentFixture;
@@ -15,7 +15,7 @@ afterEach(() => fixture.close());
 
 const main = fileURLToPath(new URL("../main.ts", import.meta.url));
 const agent = (...args: string[]) =>
-  runProgram("env", [`BULKHEAD_ROOT=${fixture.root}`, process.execPath, main, ...args]);
+  runWithLongTimeout("env", [`BULKHEAD_ROOT=${fixture.root}`, process.execPath, main, ...args]);
 
 it.each([
   { typed: ["wlbs", "enable", "192.0.2.100:80"], asked: 'wlbs.enable {"target":"192.0.2.100:80"}' },
@@ -31,7 +31,7 @@ it.each([
   { typed: ["wlbs", "ip2mac", "192.0.2.100"], asked: 'wlbs.ip2mac {"address":"192.0.2.100"}' },
 ])("forwards $typed", async ({ typed, asked }) => {
   await fixture.push(wlbsPolicy, 1);
-  expect(await agent(...typed)).toMatchObject({ exitCode: 0, stdout: `${asked}\n`, stderr: "" });
+  expect(await agent(...typed)).toMatchObject({ code: 0, stdout: `${asked}\n`, stderr: "" });
 });
 
 it.each([
@@ -64,8 +64,8 @@ it.each([
   },
 ])("forwards the command $typed and waits for it to finish", async ({ typed, ...order }) => {
   await fixture.push(mscsForUs, 1);
-  const { exitCode, stdout } = await agent("mscs", ...typed);
-  expect(exitCode).toBe(0);
+  const { code, stdout } = await agent("mscs", ...typed);
+  expect(code).toBe(0);
   const [verb, args] = [stdout.slice(0, 10), JSON.parse(stdout.slice(11)) as Record<string, string>];
   expect({ verb, by: args["by"], wait: args["wait"] }).toEqual({
     verb: "mscs.order",
@@ -89,7 +89,7 @@ it("lists the candidates of an ambiguous name, and keeps the meaning of GROUP/RE
   ]);
   expect(await fixture.push({ ...mscsForUs, mscs: { ...mscs, groups } }, 1)).toMatchObject({ refusal: null });
   expect(await agent("mscs", "restart", "disk")).toMatchObject({
-    exitCode: 2,
+    code: 2,
     stderr: expect.stringContaining("data/sql/disk (resource), data/data/disk (resource)"),
   });
   const { stdout } = await agent("mscs", "restart", "data/sql");
@@ -99,16 +99,16 @@ it("lists the candidates of an ambiguous name, and keeps the meaning of GROUP/RE
 
 it("distinguishes usage errors from refusals by exit code, and prints JSON on request", async () => {
   expect(await agent("wlbs", "conquer")).toMatchObject({
-    exitCode: 2,
+    code: 2,
     stderr: expect.stringContaining("unknown command"),
   });
-  expect(await agent("wlbs", "enable")).toMatchObject({ exitCode: 2 });
+  expect(await agent("wlbs", "enable")).toMatchObject({ code: 2 });
   expect(await agent("wlbs", "--help")).toMatchObject({
-    exitCode: 0,
+    code: 0,
     stdout: expect.stringContaining("queryport"),
   });
   const lonely = await agent("wlbs", "query", "--json");
-  expect(lonely.exitCode).toBe(1);
+  expect(lonely.code).toBe(1);
   expect(JSON.parse(lonely.stdout)).toMatchObject({ code: "not-found" });
 });
 
@@ -130,12 +130,12 @@ it("maps every result code to an exit code", () => {
 
 it("reload reapplies the signed policy from disk, unless it is corrupt", async () => {
   expect(await agent("wlbs", "reload")).toMatchObject({
-    exitCode: 2,
+    code: 2,
     stderr: expect.stringContaining("not a WLBS host"),
   });
   await fixture.push(wlbsPolicy, 1);
   expect(await agent("wlbs", "reload")).toMatchObject({
-    exitCode: 0,
+    code: 0,
     stdout: expect.stringContaining("reapplied bundle 1"),
   });
   expect(fixture.serviceModule.calls).toEqual(["apply wlbs", "apply wlbs"]);
@@ -144,7 +144,7 @@ it("reload reapplies the signed policy from disk, unless it is corrupt", async (
     readFileSync(fixture.paths.policy, "utf8").replace("payload", "Payload"),
   );
   expect(await agent("wlbs", "reload")).toMatchObject({
-    exitCode: 1,
+    code: 1,
     stderr: expect.stringMatching(/is corrupt .* current policy stays in effect/),
   });
   expect(fixture.serviceModule.calls).toHaveLength(2);
@@ -152,7 +152,7 @@ it("reload reapplies the signed policy from disk, unless it is corrupt", async (
 
 it("a pair has nothing to reload", async () => {
   await fixture.push(mscsForUs, 1);
-  expect(await agent("wlbs", "reload")).toMatchObject({ exitCode: 2 });
+  expect(await agent("wlbs", "reload")).toMatchObject({ code: 2 });
   expect(fixture.serviceModule.calls).toEqual(["apply mscs"]);
 });
 

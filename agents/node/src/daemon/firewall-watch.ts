@@ -4,11 +4,11 @@ import {
   type Clock,
   type Health,
   type Logger,
+  runOutsideSandbox,
   runWithLongTimeout,
   startTaskLoop,
   type TaskLoop,
 } from "@bulkhead/runtime";
-import { runOutsideSandbox } from "../machine/outside-sandbox.ts";
 import { readFirewall } from "../machine/read-firewall.ts";
 
 /** A service change or a fixed firewall is noticed within this interval. */

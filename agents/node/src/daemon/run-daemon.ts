@@ -2,13 +2,12 @@
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import type { SystemFacts } from "@bulkhead/protocol";
-import { createLogger, runCommand, systemClock } from "@bulkhead/runtime";
+import { createLogger, runAtLowPriority, runCommand, systemClock } from "@bulkhead/runtime";
 import { loadConfig, storeConfig } from "../base/config.ts";
 import { loadIdentity } from "../base/identity.ts";
 import type { NodePaths } from "../base/paths.ts";
 import { agentVersion, releaseOf } from "../base/version.ts";
 import { readDisks } from "../machine/disks.ts";
-import { runAtLowPriority } from "../machine/outside-sandbox.ts";
 import type { SystemReader } from "../machine/system.ts";
 import { runSystemctl } from "../machine/systemctl.ts";
 import { watchUsage } from "../machine/usage.ts";

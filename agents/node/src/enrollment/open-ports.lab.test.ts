@@ -43,7 +43,7 @@ async function machine(files: Record<string, string>) {
   const run: RunCommand = async (file, args) =>
     // The host's own front ends are not this machine's.
     ["firewall-cmd", "ufw"].includes(file)
-      ? { exitCode: null, stdout: "", stderr: "" }
+      ? { code: null, stdout: "", stderr: "" }
       : await runWithLongTimeout("nsenter", [...enter, file, ...args]);
   const sh = (script: string) => succeed(run, ["sh", "-ec", `cd ${root}; ${script}`]);
   const steps = () => firewallSteps({ root, run }, { service: "wlbs", tcpPorts: [80, 443] });

@@ -21,7 +21,7 @@ async function packagesOf(
   mkdirSync(join(root, "usr/bin"), { recursive: true });
   if (hasPostgresql) writeFileSync(join(root, "usr/bin/postgres"), "");
   const stdout = offered.replace(/(\S+) ?/g, "$1:\n  Installed: (none)\n  Candidate: 4.1\n");
-  const run = async (file: string) => ({ exitCode: file === "apt-cache" ? 0 : null, stdout, stderr: "" });
+  const run = async (file: string) => ({ code: file === "apt-cache" ? 0 : null, stdout, stderr: "" });
   const [install] = await preparationFor(role, {
     distribution: distributionOf(system),
     root,

@@ -15,7 +15,7 @@ export interface MachineTools {
 
 /** Resolves with the program's output, and rejects with its error. */
 export async function succeed(run: RunCommand, [file = "", ...args]: readonly string[]): Promise<string> {
-  const { exitCode, stdout, stderr } = await run(file, args);
-  if (exitCode === 0) return stdout;
+  const { code, stdout, stderr } = await run(file, args);
+  if (code === 0) return stdout;
   throw new Error(stderr.trim() || stdout.trim() || `${file} is missing, or did not finish.`);
 }

@@ -3,9 +3,8 @@
 import type { MachineReport, ReportPart } from "@bulkhead/core/doctor";
 import { errorText } from "@bulkhead/core/fleet";
 import { type CommandResult, parseMachineQuery } from "@bulkhead/protocol";
-import { runWithLongTimeout as run } from "@bulkhead/runtime";
+import { runWithLongTimeout as run, runOutsideSandbox } from "@bulkhead/runtime";
 import { readDisks } from "../machine/disks.ts";
-import { runOutsideSandbox } from "../machine/outside-sandbox.ts";
 import { localAddresses } from "../machine/system.ts";
 import { automaticUpdates } from "./automatic-updates.ts";
 import { bootUnitReader } from "./boot-units.ts";

@@ -11,7 +11,7 @@ import { loggedPauses } from "./pauses.ts";
 
 const printing =
   (output: (args: readonly string[]) => string): RunCommand =>
-  async (_, args) => ({ exitCode: 0, stdout: output(args), stderr: "" });
+  async (_, args) => ({ code: 0, stdout: output(args), stderr: "" });
 
 function rootWith(files: Record<string, string>): string {
   const root = mkdtempSync(join(tmpdir(), "bulkhead-inspect-"));
@@ -35,7 +35,7 @@ it.each<[Record<string, string[]>, boolean]>([
 });
 
 it("a program that fails is not taken for a clean result", async () => {
-  const run: RunCommand = async () => ({ exitCode: 1, stdout: "", stderr: "Access denied" });
+  const run: RunCommand = async () => ({ code: 1, stdout: "", stderr: "Access denied" });
   await expect(bootUnitReader(run)("a")).rejects.toThrow("Access denied");
   await expect(loggedPauses(run)).rejects.toThrow("Access denied");
   await expect(automaticUpdates(run, "/", [])).rejects.toThrow("Access denied");

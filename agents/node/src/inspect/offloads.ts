@@ -13,8 +13,8 @@ export async function mergingNics(
 ): Promise<ReportValue<"merging">> {
   const lower = readdirSync(`${devices}/${nic}`).flatMap((entry) => /^lower_(.+)/.exec(entry)?.[1] ?? []);
   const below = (await Promise.all(lower.map((each) => mergingNics(run, each, devices)))).flat();
-  const { exitCode, stdout } = await run("ethtool", ["-k", nic]);
-  const [isCertain, driver] = [exitCode === 0, `${devices}/${nic}/device/driver`];
+  const { code, stdout } = await run("ethtool", ["-k", nic]);
+  const [isCertain, driver] = [code === 0, `${devices}/${nic}/device/driver`];
   if (!existsSync(driver)) return below;
   const isOn = isCertain
     ? /^large-receive-offload: on/m.test(stdout)

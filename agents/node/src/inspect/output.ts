@@ -2,8 +2,8 @@
 import type { RunCommand } from "@bulkhead/runtime";
 
 export async function outputOf(run: RunCommand, file: string, args: readonly string[]): Promise<string> {
-  const { exitCode, stdout, stderr } = await run(file, args);
-  if (exitCode !== 0) throw failureOf(file, stderr);
+  const { code, stdout, stderr } = await run(file, args);
+  if (code !== 0) throw failureOf(file, stderr);
   return stdout;
 }
 

@@ -6,7 +6,7 @@ import { failureOf } from "./output.ts";
 const pause = /(?:Corosync main process was not scheduled.*?|this host stalled) for (\d{1,12})[.\d]* ms/;
 
 export async function loggedPauses(run: RunCommand): Promise<ReportValue<"pauses">> {
-  const { exitCode, stdout, stderr } = await run("journalctl", [
+  const { code, stdout, stderr } = await run("journalctl", [
     "--quiet",
     "--output=short-unix",
     "--since=-30d",
@@ -17,8 +17,8 @@ export async function loggedPauses(run: RunCommand): Promise<ReportValue<"pauses
     "_SYSTEMD_UNIT=bulkhead-agent.service",
   ]);
   const hasNoMatch =
-    exitCode === 1 && stderr.split("\n").every((line) => line === "" || line.includes("ignoring file"));
-  if (exitCode !== 0 && !hasNoMatch) throw failureOf("journalctl", stderr);
+    code === 1 && stderr.split("\n").every((line) => line === "" || line.includes("ignoring file"));
+  if (code !== 0 && !hasNoMatch) throw failureOf("journalctl", stderr);
   return stdout.split("\n").flatMap((line) => {
     const [at, ms] = [Number.parseInt(line, 10) * 1_000, Number(pause.exec(line)?.[1])];
     return at >= 0 && ms >= 0 ? [{ at, ms }] : [];

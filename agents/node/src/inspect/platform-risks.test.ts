@@ -34,9 +34,9 @@ function risksOf(parts: Partial<MachineReport>) {
 it("names a NIC with LRO below a bond, also without ethtool", async () => {
   for (const file of ["bond0/lower_ens1", "ens1/device/class", "vmxnet3"]) write(file);
   symlinkSync("../../vmxnet3", join(root, "ens1/device/driver"));
-  const check = async (exitCode: number | null, stdout: string) =>
+  const check = async (code: number | null, stdout: string) =>
     risksOf({
-      merging: { value: await mergingNics(async () => ({ exitCode, stdout, stderr: "" }), "bond0", root) },
+      merging: { value: await mergingNics(async () => ({ code, stdout, stderr: "" }), "bond0", root) },
     });
   expect(await check(0, "large-receive-offload: on\n")).toEqual(["serious c:frames-merged:a:ens1"]);
   expect(await check(0, "generic-receive-offload: on\nlarge-receive-offload: off\n")).toEqual([]);
@@ -56,7 +56,7 @@ it("names wrong labels and a server's recent denials, only while SELinux is enfo
   write("var/log/audit/audit.log", lines.join(""));
   const run: RunCommand = async (file, args) =>
     file === "stat"
-      ? { exitCode: 0, stdout: `system_u:object_r:${args.at(-1)?.slice(1)}:s0\n`, stderr: "" }
+      ? { code: 0, stdout: `system_u:object_r:${args.at(-1)?.slice(1)}:s0\n`, stderr: "" }
       : runCommand(file, args);
   const check = async () =>
     risksOf({ selinux: { value: await selinuxFacts(run, root, ["/var_t", "/postgresql_db_t"]) } });

@@ -27,7 +27,7 @@ export async function readBootFirewall({
     { file: iptablesFile, load: ["iptables-restore"], units: ["netfilter-persistent", "iptables"] },
   ];
   const isEnabled = async (unit: string): Promise<boolean> =>
-    (await run("systemctl", ["--root", root, "is-enabled", unit])).exitCode === 0;
+    (await run("systemctl", ["--root", root, "is-enabled", unit])).code === 0;
   const loads: string[] = [];
   for (const { file, load, units } of loaders)
     if (file && (alsoLoads.includes(file.path) || (await Promise.all(units.map(isEnabled))).includes(true)))
@@ -50,8 +50,8 @@ export async function readBootFirewall({
     if (file === "firewall-cmd")
       return await run(file, args[0]?.startsWith("--get-") ? args : ["--permanent", ...args]);
     if (file !== "nft" && file !== "iptables-save") return await run(file, args);
-    return loads.length > 0 ? await inNamespace(file, args) : { exitCode: null, stdout: "", stderr: "" };
+    return loads.length > 0 ? await inNamespace(file, args) : { code: null, stdout: "", stderr: "" };
   };
   const found = await readFirewall(stored, run, root);
-  return found ?? (loads.length === 0 || (await inNamespace("true", [])).exitCode === 0 ? null : "unknown");
+  return found ?? (loads.length === 0 || (await inNamespace("true", [])).code === 0 ? null : "unknown");
 }

@@ -8,11 +8,11 @@ import { outdatedServerReader } from "./outdated-servers.ts";
 
 it("reports scans that keep failing, until one works", async () => {
   const clock = new ManualClock();
-  let exitCode = 1;
-  const read = outdatedServerReader(clock, async () => ({ exitCode, stdout: "", stderr: "no bus\n" }));
+  let code = 1;
+  const read = outdatedServerReader(clock, async () => ({ code, stdout: "", stderr: "no bus\n" }));
   const seen = [];
   for (let scan = 0; scan < 6; scan += 1) {
-    if (scan === 4) exitCode = 0;
+    if (scan === 4) code = 0;
     seen.push(read());
     await clock.pass(15_000);
   }
@@ -33,7 +33,7 @@ async function setUp(scanMs = 60_000) {
     { monotonicMs: () => clock.monotonicMs(), nowMs: () => clock.monotonicMs() + offsetMs },
     async () => {
       scans += 1;
-      return { exitCode: 0, stdout: `${line}${library}\n${line}/memfd:jit (deleted)\n`, stderr: "" };
+      return { code: 0, stdout: `${line}${library}\n${line}/memfd:jit (deleted)\n`, stderr: "" };
     },
     folder,
   );

@@ -35,7 +35,7 @@ export function outdatedServerReader(
     if (clock.monotonicMs() < scanDueAt && !code.mayHaveChanged()) return;
     scanDueAt = clock.monotonicMs() + scanEveryMs;
     const onScanned = code.beginScan(clock.nowMs());
-    const { exitCode, stdout, stderr } = await run("sh", ["-c", scan]);
+    const { code: exitCode, stdout, stderr } = await run("sh", ["-c", scan]);
     if (exitCode !== 0) throw new Error(stderr.trim().slice(0, 200) || "it did not finish");
     const lines = groupBy(stdout.split("\n"), (line) => line.split("/")[2] ?? "");
     const files = [...lines].flatMap(([pid, own]) => {

@@ -127,8 +127,8 @@ function modificationTimes(root: string, patterns: string[]): number[] {
 async function countUpdates({ root, run }: UpdateCounterOptions, manager: PackageManager): Promise<Count> {
   const { program, args, environment = [], update, security } = manager;
   const command = [...environment, join(root, program), ...args];
-  const { exitCode, stdout, stderr } = await run("env", command);
-  if (exitCode !== 0) {
+  const { code, stdout, stderr } = await run("env", command);
+  if (code !== 0) {
     const cause = stderr.trim().split("\n").at(-1) || "it did not finish";
     throw new Error(`${basename(program)} failed: ${cause}`);
   }

@@ -9,7 +9,7 @@ it.each([
   ["", "", null],
 ])("reads container %j and hypervisor %j, and then spawns nothing", async (container, vm, expected) => {
   const run = vi.fn<RunCommand>(async (_file, [flag]) => ({
-    exitCode: 0,
+    code: 0,
     stdout: `${flag === "--vm" ? vm : container}\n`,
     stderr: "",
   }));

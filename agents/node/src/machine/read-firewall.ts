@@ -8,7 +8,7 @@ import {
   servicesIn,
   setsToList,
 } from "@bulkhead/core/firewall";
-import { type CommandOutput, type RunCommand, runWithLongTimeout } from "@bulkhead/runtime";
+import { type Execution, type RunCommand, runWithLongTimeout } from "@bulkhead/runtime";
 import { ruleFiles } from "./rule-files.ts";
 
 /** Returns null if there is no inbound filter or it cannot be read. `runUfw`: even a ufw query writes to /run. */
@@ -20,13 +20,13 @@ export async function readFirewall(
   const firewalld = await readFirewalldRules(run);
   if (firewalld) return firewalld;
   const ufw = await runUfw("ufw", ["status", "verbose"]);
-  return (ufw.exitCode === 0 ? readUfw(ufw.stdout) : null) ?? (await readPlainRules(run, root));
+  return (ufw.code === 0 ? readUfw(ufw.stdout) : null) ?? (await readPlainRules(run, root));
 }
 
 async function readPlainRules(run: RunCommand, root: string): Promise<Firewall | null> {
   const outputOf = async (file: string, ...args: string[]): Promise<string | undefined> => {
-    const { exitCode, stdout } = await run(file, args);
-    return exitCode === 0 ? stdout : undefined;
+    const { code, stdout } = await run(file, args);
+    return code === 0 ? stdout : undefined;
   };
   const ruleset = await outputOf("nft", "-j", "-t", "list", "ruleset");
   const sets = [];
@@ -41,13 +41,13 @@ async function readPlainRules(run: RunCommand, root: string): Promise<Firewall |
 
 /** Returns null if firewalld is not installed or not running. */
 async function readFirewalldRules(run: RunCommand): Promise<Firewall | null> {
-  const ask = (...args: string[]): Promise<CommandOutput> => run("firewall-cmd", args);
+  const ask = (...args: string[]): Promise<Execution> => run("firewall-cmd", args);
   const zones = await ask("--list-all-zones");
-  if (zones.exitCode !== 0) return null;
+  if (zones.code !== 0) return null;
   const nic = await externalInterface(run);
   // NetworkManager can assign a zone, which the stored zones then don't list.
   const own = await ask(`--get-zone-of-interface=${nic}`);
-  const defaultZone = (own.exitCode === 0 ? own : await ask("--get-default-zone")).stdout;
+  const defaultZone = (own.code === 0 ? own : await ask("--get-default-zone")).stdout;
   const texts = { zones: zones.stdout, defaultZone, interface: nic };
   const services: string[] = [];
   for (const name of servicesIn(texts)) services.push((await ask(`--info-service=${name}`)).stdout);

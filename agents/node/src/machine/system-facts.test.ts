@@ -23,7 +23,7 @@ function write(files: Record<string, string>): void {
   }
 }
 
-const rpm = (stdout: string) => vi.fn<RunCommand>(async () => ({ exitCode: 3, stdout, stderr: "" }));
+const rpm = (stdout: string) => vi.fn<RunCommand>(async () => ({ code: 3, stdout, stderr: "" }));
 const check = (bootedAt = Date.now() - hourMs, run = rpm("")) => pendingReboot({ root, bootedAt, run });
 
 describe("a pending reboot", () => {

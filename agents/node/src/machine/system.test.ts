@@ -25,7 +25,7 @@ function addProcess(pid: string, name: string, network: string | null): void {
 function machine(answers: Record<string, string>): RunCommand {
   return async (file, [verb]) => {
     const stdout = answers[`${file} ${verb}`];
-    return { exitCode: stdout === undefined ? null : 0, stdout: stdout ?? "", stderr: "" };
+    return { code: stdout === undefined ? null : 0, stdout: stdout ?? "", stderr: "" };
   };
 }
 

@@ -26,7 +26,7 @@ function write(files: Record<string, string>): void {
   }
 }
 
-const printing = (stdout: string) => vi.fn<RunCommand>(async () => ({ exitCode: 0, stdout, stderr: "" }));
+const printing = (stdout: string) => vi.fn<RunCommand>(async () => ({ code: 0, stdout, stderr: "" }));
 
 describe("CPU, memory and disks", () => {
   const stat = (ticks: string) => ({ "proc/stat": `cpu  ${ticks}\ncpu0 0\ncpu1 0\nctxt 1\n` });
@@ -124,7 +124,7 @@ Conf libssl3 (3.0.17-1 Debian-Security:12/stable-security [amd64])`;
   it("reports a failure instead of zero, and retries only on request", async () => {
     write({ "etc/os-release": "ID=debian", [aptList]: "" });
     const run = printing("");
-    run.mockResolvedValueOnce({ exitCode: 100, stdout: "", stderr: "W: x\nE: Unmet dependencies.\n" });
+    run.mockResolvedValueOnce({ code: 100, stdout: "", stderr: "W: x\nE: Unmet dependencies.\n" });
     const read = updateCounter({ root, clock, run });
     atMs = 60_000;
     read(false);

@@ -18,10 +18,10 @@ let handle: PatchHandler;
 
 const run: RunCommand = async (file, args) => {
   const state = `ActiveState=${unit === null ? "inactive" : "active"}\nDescription=${unit}\n`;
-  if (args[0] === "show") return { exitCode: 0, stdout: state, stderr: "" };
+  if (args[0] === "show") return { code: 0, stdout: state, stderr: "" };
   commands.push(file === "systemctl" ? args.join(" ") : file);
   unit = args.find((arg) => arg.startsWith("--description="))?.slice("--description=".length) ?? unit;
-  return { exitCode: 0, stdout: "", stderr: "" };
+  return { code: 0, stdout: "", stderr: "" };
 };
 
 function startAgent(): void {

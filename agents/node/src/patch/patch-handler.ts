@@ -97,7 +97,7 @@ async function startUnit(options: PatchOptions, args: Args, record: UpdateRecord
     "--property=KillMode=process",
     "--property=RefuseManualStop=yes",
   ];
-  const { exitCode, stderr } = await run("systemd-run", [
+  const { code, stderr } = await run("systemd-run", [
     ...unit,
     "--",
     process.execPath,
@@ -106,7 +106,7 @@ async function startUnit(options: PatchOptions, args: Args, record: UpdateRecord
     id,
   ]);
   // Without an exit code, the unit may have started anyway.
-  if (exitCode === 0 || exitCode === null) return ok;
+  if (code === 0 || code === null) return ok;
   const failure = `systemd could not start it: ${stderr.trim().slice(0, 500)}`;
   files.record.write({ ...record, result: { failure } });
   return ok;
@@ -141,9 +141,9 @@ async function status({ paths, facts, run }: PatchOptions, { id = "" }: Args): P
 async function reboot({ facts, run }: PatchOptions, { bootId }: Args): Promise<CommandResult> {
   if ((await facts()).bootId !== bootId) return { code: "already", message: "" };
   if ((await runningUnit(run)) !== null) return stillRunning;
-  const { exitCode, stderr } = await run("systemctl", ["reboot"]);
+  const { code, stderr } = await run("systemctl", ["reboot"]);
   // The shutdown can end systemctl itself, and a second request fails while the first one is in progress.
-  if (exitCode === 0 || exitCode === null) return ok;
+  if (code === 0 || code === null) return ok;
   if ((await run("systemctl", ["is-system-running"])).stdout.trim() === "stopping") return ok;
   return refused(`systemd refused the reboot: ${stderr.trim().slice(0, 500)}`);
 }
@@ -153,8 +153,8 @@ async function crash({ facts, run }: PatchOptions, { bootId }: Args): Promise<Co
   if ((await facts()).bootId !== bootId) return { code: "already", message: "" };
   if ((await runningUnit(run)) !== null) return stillRunning;
   const command = ["systemctl", "reboot", "--force", "--force"];
-  const { exitCode, stderr } = await run("systemd-run", ["--quiet", "--collect", "--", ...command]);
-  return exitCode === 0 || exitCode === null
+  const { code, stderr } = await run("systemd-run", ["--quiet", "--collect", "--", ...command]);
+  return code === 0 || code === null
     ? ok
     : refused(`systemd refused the reset: ${stderr.trim().slice(0, 500)}`);
 }
@@ -166,9 +166,9 @@ function descriptionOf(id: string): string {
 /** The description of the update's unit, or null if it is not running. */
 async function runningUnit(run: RunCommand): Promise<string | null> {
   const query = ["show", "--property=ActiveState,Description", `${updateUnit}.service`];
-  const { exitCode, stdout } = await run("systemctl", query);
+  const { code, stdout } = await run("systemctl", query);
   const property = (name: string): string | undefined => new RegExp(`^${name}=(.*)$`, "m").exec(stdout)?.[1];
   const state = property("ActiveState");
-  if (exitCode !== 0 || state === undefined) throw new Error("systemd is not responding.");
+  if (code !== 0 || state === undefined) throw new Error("systemd is not responding.");
   return state === "inactive" || state === "failed" ? null : (property("Description") ?? "");
 }

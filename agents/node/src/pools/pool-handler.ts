@@ -30,7 +30,7 @@ export async function handlePools(text: string): Promise<CommandResult> {
 }
 
 async function start(id: string, path: string): Promise<void> {
-  const { exitCode, stderr } = await runCommand("systemd-run", [
+  const { code, stderr } = await runCommand("systemd-run", [
     `--unit=bulkhead-pools-${id}`,
     "--collect",
     "--quiet",
@@ -42,7 +42,7 @@ async function start(id: string, path: string): Promise<void> {
     join(dirname(process.argv[1] ?? ""), "pools.mjs"),
     path,
   ]);
-  if (exitCode !== 0) throw new Error(`systemd-run failed: ${stderr.trim()}`);
+  if (code !== 0) throw new Error(`systemd-run failed: ${stderr.trim()}`);
   for (const endsAt = performance.now() + startMs; !existsSync(path) && performance.now() < endsAt; )
     await sleep(20);
 }

@@ -43,7 +43,7 @@ function take(change: Partial<typeof order> | object = {}, key = controller.sign
     environment: {},
     run: async (file, args) => {
       started.push([file, ...args].join(" "));
-      return { exitCode: 0, stdout: "", stderr: "" };
+      return { code: 0, stdout: "", stderr: "" };
     },
   });
   const text = JSON.stringify(signUpdateCommand({ ...order, ...change }, key));

@@ -67,8 +67,8 @@ export function createUpdateHandler(options: UpdateOptions): UpdateHandler {
 async function startChange({ run, program }: UpdateOptions, change: string[]): Promise<CommandResult> {
   const unit = ["--quiet", "--collect", "--no-block", "--unit=bulkhead-agent-update"];
   const command = [process.execPath, program, "change-release", ...change];
-  const { exitCode, stderr } = await run("systemd-run", [...unit, "--", ...command]);
-  return exitCode === 0
+  const { code, stderr } = await run("systemd-run", [...unit, "--", ...command]);
+  return code === 0
     ? { code: "ok", message: "The agent is switching to the new release." }
     : { code: "failed", message: `systemd could not start the update: ${stderr.trim() || "no response"}` };
 }

@@ -4,8 +4,8 @@ import type { RunCommand } from "@bulkhead/runtime";
 /** Returns why the reload failed, or null. Never rejects. */
 export async function reloadUnit(unit: string, run: RunCommand): Promise<string | null> {
   const systemctl = async (...args: string[]): Promise<string | null> => {
-    const { exitCode, stderr } = await run("systemctl", [...args, "--", unit]);
-    return exitCode === 0 ? null : stderr.trim().split("\n")[0]?.slice(0, 200) || "systemd does not respond";
+    const { code, stderr } = await run("systemctl", [...args, "--", unit]);
+    return code === 0 ? null : stderr.trim().split("\n")[0]?.slice(0, 200) || "systemd does not respond";
   };
   if ((await run("systemctl", ["is-system-running"])).stdout.trim() !== "stopping")
     return systemctl("reload");

@@ -80,7 +80,7 @@ async function reloadWith(state: string, properties: string): Promise<[string[],
   const problem = await reloadUnit("app.service", async (_file, args) => {
     const stdout = args[0] === "is-system-running" ? state : args[0] === "show" ? properties : null;
     if (stdout === null) sent.push(args.join(" "));
-    return { exitCode: 0, stdout: stdout ?? "", stderr: "" };
+    return { code: 0, stdout: stdout ?? "", stderr: "" };
   });
   return [sent, problem];
 }

@@ -57,8 +57,8 @@ export interface WorkerSystem {
 const unitDirectory = "/etc/systemd/system";
 
 async function run(program: string, ...args: string[]): Promise<string> {
-  const { exitCode, stdout, stderr } = await runCommand(program, args);
-  if (exitCode !== 0) throw new Error(`${program} failed: ${stderr.trim().slice(0, 200) || "no response"}`);
+  const { code, stdout, stderr } = await runCommand(program, args);
+  if (code !== 0) throw new Error(`${program} failed: ${stderr.trim().slice(0, 200) || "no response"}`);
   return stdout;
 }
 

@@ -1,4 +1,5 @@
 /** Takes a saved CIB through adoption, the planner and the agent's write, and asks Pacemaker's scheduler what follows. */
+
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -8,7 +9,6 @@ import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { type Inventory, planFleet } from "@bulkhead/core/plan";
 import {
   element,
-  execute,
   mergeCib,
   modelToWrite,
   parseXml,
@@ -18,6 +18,7 @@ import {
   withProperty,
   type XmlElement,
 } from "@bulkhead/pacemaker";
+import { execute } from "@bulkhead/runtime/machine";
 import { parseFleet } from "@bulkhead/spec";
 
 /** The policy that the controller would send for the only pair of a fleet file. Throws if the file doesn't parse. */

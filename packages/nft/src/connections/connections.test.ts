@@ -44,7 +44,7 @@ test("reads open, redirected connections to the virtual IPs from /proc", async (
 
 test("uses the conntrack program without /proc, and returns null without either", async () => {
   const table = "/nonexistent/nf_conntrack";
-  const run = async () => ({ status: 0, stdout: `${entry("300 ESTABLISHED ", 1)}\n`, stderr: "" });
+  const run = async () => ({ code: 0, stdout: `${entry("300 ESTABLISHED ", 1)}\n`, stderr: "" });
   expect(await readRedirected(["10.9.0.100"], { run, table })).toEqual([
     { connection: client(1), target: { address: "172.17.0.2", port: 80 } },
   ]);

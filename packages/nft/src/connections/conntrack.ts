@@ -29,7 +29,7 @@ async function listByTool(vips: readonly string[], run: typeof runTool): Promise
   for (const family of new Set(vips.map((vip) => (isIpv6(vip) ? "ipv6" : "ipv4")))) {
     const args = ["-L", "-f", family, "-p", "tcp", "--dst-nat"];
     const result = await run("conntrack", args, { limitMs: listLimitMs }).catch(() => null);
-    if (result?.status !== 0) return null;
+    if (result?.code !== 0) return null;
     found.push(result.stdout.split("\n").flatMap((line) => redirectedIn(line, vips) ?? []));
   }
   return found.flat();

@@ -17,7 +17,7 @@ async function portsWith(rule: string): Promise<string | null> {
   const outputs: Record<string, string> = { chains, "table ip nat": `\t\t${rule}\n` };
   const ports = await readForwardedPorts(async (_, args) => {
     const stdout = outputs[args.slice(2).join(" ")];
-    return { status: stdout === undefined ? 1 : 0, stdout: stdout ?? "", stderr: "" };
+    return { code: stdout === undefined ? 1 : 0, stdout: stdout ?? "", stderr: "" };
   }, "/nonexistent");
   return ports && ports.map(({ startPort, endPort }) => `${startPort}-${endPort}`).join();
 }

@@ -10,7 +10,7 @@ export async function readForwardedPorts(
 ): Promise<PortRange[] | null> {
   const list = async (...what: string[]): Promise<string | null> => {
     const result = await run("nft", ["--terse", "list", ...what]).catch(() => null);
-    return result?.status === 0 ? result.stdout : null;
+    return result?.code === 0 ? result.stdout : null;
   };
   const [chains, ...others] = await Promise.all([
     list("chains"),

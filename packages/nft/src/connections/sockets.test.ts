@@ -20,9 +20,9 @@ ESTAB      0 0          10.9.0.100:80            10.9.0.100:40002
 
 test.skipIf(process.platform !== "linux").each([
   ["is missing", () => Promise.reject(new Error("ENOENT"))],
-  ["is killed", async () => ({ status: null, stdout: "", stderr: "" })],
-  ["prints an error", async () => ({ status: 0, stdout: "", stderr: "RTNETLINK answers: No buffer space" })],
-  ["prints an unknown format", async () => ({ status: 0, stdout: "tcp ESTAB\n", stderr: "" })],
+  ["is killed", async () => ({ code: null, stdout: "", stderr: "" })],
+  ["prints an error", async () => ({ code: 0, stdout: "", stderr: "RTNETLINK answers: No buffer space" })],
+  ["prints an unknown format", async () => ({ code: 0, stdout: "tcp ESTAB\n", stderr: "" })],
 ])("finds a connection even if ss %s", async (_, run) => {
   const vip = "127.0.9.100";
   const server = createServer().listen(0, vip);

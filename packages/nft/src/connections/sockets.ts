@@ -12,7 +12,7 @@ export const ssArguments = ["-Htn", "state", "connected", "exclude", "time-wait"
 /** `vips` must be canonical. An incomplete list would end a drain early, so any `ss` anomaly falls back to /proc. */
 export async function readConnections(vips: readonly string[], run = runTool): Promise<Connection[]> {
   const result = await run("ss", ssArguments).catch(() => null);
-  const listed = result?.status === 0 && result.stderr === "" ? connectionsIn(result.stdout, vips) : null;
+  const listed = result?.code === 0 && result.stderr === "" ? connectionsIn(result.stdout, vips) : null;
   return listed ?? readSocketTables(vips);
 }
 

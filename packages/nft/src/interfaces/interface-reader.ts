@@ -78,7 +78,7 @@ async function readByTools(name: string): Promise<InterfaceReading> {
     runTool("ip", ["-j", "maddr", "show", "dev", name]),
     runTool("bridge", ["-j", "fdb", "show", "dev", name]),
   ]);
-  if (addresses.status !== 0) {
+  if (addresses.code !== 0) {
     throw new Error(
       `Interface ${name} does not exist on this host (${firstErrorLine(addresses)}). Check this host's dedicatedIp and interface in the fleet file.`,
     );

@@ -45,7 +45,7 @@ export async function closeConnections(vips: readonly string[]): Promise<void> {
 
 async function runCall({ tool, line }: ToolCall, harmless: RegExp, action: string): Promise<void> {
   const result = await runTool(tool, line.split(" "));
-  if (result.status === 0 || (result.stderr !== "" && harmless.test(result.stderr))) return;
+  if (result.code === 0 || (result.stderr !== "" && harmless.test(result.stderr))) return;
   const fix =
     fixes.find(([refusal]) => refusal.test(result.stderr))?.[1] ?? "check the interface in the fleet file";
   throw new Error(`Cannot ${action}: ${firstErrorLine(result).replace(/\.+$/, "")}. How to fix: ${fix}.`);

@@ -61,7 +61,7 @@ export class NetlinkMonitor implements LinkMonitor {
 /** `lastName` is the interface to report if none has the address. */
 async function findLink(host: Host, lastName: string): Promise<Link> {
   const listed = await runTool("ip", ["-j", "-d", "addr", "show"]);
-  if (listed.status !== 0) throw new Error(`Cannot list the network interfaces: ${firstErrorLine(listed)}`);
+  if (listed.code !== 0) throw new Error(`Cannot list the network interfaces: ${firstErrorLine(listed)}`);
   return linkIn(listed.stdout, { address: host.dedicatedIp, names: [lastName, host.interface] });
 }
 

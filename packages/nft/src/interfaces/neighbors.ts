@@ -11,7 +11,7 @@ export interface Neighbors {
 export async function readNeighbors(device: string): Promise<Neighbors | null> {
   const list = (table: string) => runTool("ip", [table, "show", "dev", device]).catch(() => null);
   const [routes, neighbors] = await Promise.all([list("route"), list("neigh")]);
-  if (routes?.status !== 0 || neighbors?.status !== 0) return null;
+  if (routes?.code !== 0 || neighbors?.code !== 0) return null;
   const addresses = (text: string, form: RegExp): string[] => [
     ...new Set([...text.matchAll(form)].map(([, address = ""]) => address)),
   ];

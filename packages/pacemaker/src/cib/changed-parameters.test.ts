@@ -1,7 +1,7 @@
 import { compileCib, latestRevision, type MscsPolicy, type MscsResource } from "@bulkhead/core/mscs";
 import { sampleCommon, sampleGroup, samplePair } from "@bulkhead/core/mscs/testing/sample";
+import { missingPrograms } from "@bulkhead/runtime/machine";
 import { describe, expect, it } from "vitest";
-import { missingPrograms } from "../live/daemons.ts";
 import { simulate, withNodesUp } from "../testing/simulate.ts";
 import { parseXml } from "../xml.ts";
 import { stoppedWrongly, withChangeBans, withoutChangeBans } from "./changed-parameters.ts";

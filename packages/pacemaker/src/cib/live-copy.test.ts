@@ -1,5 +1,5 @@
+import type { Execute } from "@bulkhead/runtime/machine";
 import { afterEach, beforeEach, expect, it, vi } from "vitest";
-import type { Execute } from "../machine/execute.ts";
 import { writeCib } from "./live-copy.ts";
 
 beforeEach(() => void vi.useFakeTimers().setTimerTickMode("nextTimerAsync"));

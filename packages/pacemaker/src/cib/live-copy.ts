@@ -1,7 +1,7 @@
 /** Reads and writes the live CIB, of which each node has its own copy. */
+
 import { compareConfigurationEpochs, compareEpochs } from "@bulkhead/core/mscs";
-import { PacemakerError } from "../errors.ts";
-import { type Execute, executeOk } from "../machine/execute.ts";
+import { type Execute, executeOk, ProgramError } from "@bulkhead/runtime/machine";
 import { parseXml, renderXml, type XmlElement } from "../xml.ts";
 import { epochOf } from "./inspect.ts";
 import { sectionItems } from "./sections.ts";
@@ -47,7 +47,7 @@ export async function writeCib(
     if (!isConfirmed) await confirmWrite(run, node);
     return "written";
   }
-  throw new PacemakerError(
+  throw new ProgramError(
     isSilent
       ? "Could not write the pair's configuration because Pacemaker's coordinator is not responding. Try again"
       : "Could not write the pair's configuration because it keeps changing. Try again",
@@ -59,7 +59,7 @@ export async function writeCib(
 async function replaceCib(run: Execute, cib: XmlElement): Promise<boolean> {
   const { code, stderr } = await run("cibadmin", ["--replace", "--xml-pipe"], { stdin: renderXml(cib) });
   if (code === 0 || code === outdatedExit) return code === 0;
-  throw new PacemakerError(`Pacemaker rejected the configuration: ${stderr.trim()}`, code);
+  throw new ProgramError(`Pacemaker rejected the configuration: ${stderr.trim()}`, code);
 }
 
 /** Each node judges a write by its own copy, so the coordinator may have rejected it. It accepts this node's copy, which is newer now. */
@@ -71,7 +71,7 @@ async function confirmWrite(run: Execute, node: string | undefined): Promise<voi
     if (coordinator !== null) await replaceCib(run, live);
     await pause(attempt * pauseStepMs);
   }
-  throw new PacemakerError(
+  throw new ProgramError(
     "Unconfirmed: this node has changed the pair's configuration, but Pacemaker's coordinator does not have the change. Check bulkhead problems",
     outdatedExit,
   );

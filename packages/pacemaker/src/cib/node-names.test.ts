@@ -1,6 +1,6 @@
 /** An adopted pair whose Pacemaker node names differ from the enrolled ones. */
+import type { Execute } from "@bulkhead/runtime/machine";
 import { expect, it } from "vitest";
-import type { Execute } from "../machine/execute.ts";
 import { createPacemakerRunner } from "../runner.ts";
 import { pairPolicy } from "../testing/policy.ts";
 import { withFleetNames } from "./node-names.ts";

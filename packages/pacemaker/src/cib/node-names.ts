@@ -2,8 +2,9 @@
  * Translates node names for an adopted pair, where Pacemaker's names (`db-3.example.com`) can differ from the
  * enrolled ones. It wraps the Pacemaker tools, so that all other code sees only the enrolled names.
  */
+
 import type { MscsPolicy } from "@bulkhead/core/mscs";
-import { type Execute, executeOk } from "../machine/execute.ts";
+import { type Execute, executeOk } from "@bulkhead/runtime/machine";
 import { childrenNamed, parseXml } from "../xml.ts";
 
 /** A node's name in Pacemaker and in the fleet. */

@@ -1,4 +1,5 @@
 /** Runs a database that doesn't wait for fencing through Pacemaker's scheduler (docs/internals/decisions/0024). */
+
 import { readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,8 +11,8 @@ import {
   resourceType,
 } from "@bulkhead/core/mscs";
 import { sampleCommon, sampleGroup, samplePair } from "@bulkhead/core/mscs/testing/sample";
+import { missingPrograms } from "@bulkhead/runtime/machine";
 import { describe, expect, it } from "vitest";
-import { missingPrograms } from "../live/daemons.ts";
 import { type Simulation, simulate } from "../testing/simulate.ts";
 import { mergeCib } from "./merge.ts";
 

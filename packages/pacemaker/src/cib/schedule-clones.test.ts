@@ -1,8 +1,9 @@
 /** Runs clones, primaries and links between groups through Pacemaker's scheduler (docs/internals/decisions/0020). */
+
 import { compileCib, latestRevision, type MscsGroup, type MscsResource } from "@bulkhead/core/mscs";
 import { sampleCommon, sampleGroup, samplePair, sampleRestart } from "@bulkhead/core/mscs/testing/sample";
+import { missingPrograms } from "@bulkhead/runtime/machine";
 import { describe, expect, it } from "vitest";
-import { missingPrograms } from "../live/daemons.ts";
 import { type Simulation, simulate } from "../testing/simulate.ts";
 import { parseXml } from "../xml.ts";
 import { isSetOffline, removedIds, withOffline, withoutPins, withPin } from "./edit.ts";

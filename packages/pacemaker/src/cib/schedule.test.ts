@@ -1,8 +1,9 @@
 /** Runs compiled policies through Pacemaker's scheduler to verify the mapping in docs/internals/pair-resources.md. */
+
 import { compileCib, type MscsGroup, type MscsResource, type Restart } from "@bulkhead/core/mscs";
 import { sampleCommon, sampleGroup, samplePair, sampleRestart } from "@bulkhead/core/mscs/testing/sample";
+import { missingPrograms } from "@bulkhead/runtime/machine";
 import { describe, expect, it } from "vitest";
-import { missingPrograms } from "../live/daemons.ts";
 import { simulate } from "../testing/simulate.ts";
 
 const hasScheduler = (await missingPrograms(["crm_simulate"])).length === 0;

@@ -1,4 +1,5 @@
 /** Trials and gates in the CIB, and what Pacemaker's scheduler does with them. */
+
 import {
   compileCib,
   latestRevision,
@@ -7,8 +8,8 @@ import {
   withDrift,
 } from "@bulkhead/core/mscs";
 import { sampleCommon, sampleGroup, samplePair } from "@bulkhead/core/mscs/testing/sample";
+import { missingPrograms } from "@bulkhead/runtime/machine";
 import { describe, expect, it } from "vitest";
-import { missingPrograms } from "../live/daemons.ts";
 import { simulate, withNodesUp } from "../testing/simulate.ts";
 import { parseXml, renderXml, type XmlElement } from "../xml.ts";
 import { memberIds, withOffline } from "./edit.ts";

@@ -1,12 +1,12 @@
 /** Checks a CIB with every resource type and group property using crm_verify. */
+
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { compileCib, exampleSettings, type MscsGroup, type MscsResource } from "@bulkhead/core/mscs";
 import { sampleCommon, sampleGroup, samplePair, sampleRestart } from "@bulkhead/core/mscs/testing/sample";
+import { execute, missingPrograms } from "@bulkhead/runtime/machine";
 import { expect, it } from "vitest";
-import { missingPrograms } from "../live/daemons.ts";
-import { execute } from "../machine/execute.ts";
 import { parseXml, renderXml } from "../xml.ts";
 import { mergeCib } from "./merge.ts";
 import { newCib } from "./write.ts";

@@ -1,8 +1,8 @@
 /** The CIB text against its golden file, and against Pacemaker's own checkers where they are installed. */
+
 import { compileCib, type MscsPolicy } from "@bulkhead/core/mscs";
+import { execute, missingPrograms } from "@bulkhead/runtime/machine";
 import { expect, it } from "vitest";
-import { missingPrograms } from "../live/daemons.ts";
-import { execute } from "../machine/execute.ts";
 import { withCib } from "../testing/cib-file.ts";
 import { everyType } from "../testing/every-type.ts";
 import { pairPolicy, policyWith } from "../testing/policy.ts";

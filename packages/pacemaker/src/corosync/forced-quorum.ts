@@ -4,7 +4,7 @@
  * corosync-qdevice refuses to run without it. A joining node raises the expected votes again, and restarting
  * or reloading Corosync undoes everything.
  */
-import { type Execute, executeOk } from "../machine/execute.ts";
+import { type Execute, executeOk } from "@bulkhead/runtime/machine";
 
 const limitMs = 5_000;
 const votesKey = "quorum.device.votes";

@@ -1,11 +1,11 @@
 /** Creates and reads the certificate databases with the real NSS tools. */
+
 import { execFileSync } from "node:child_process";
 import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { execute, missingPrograms } from "@bulkhead/runtime/machine";
 import { expect, it } from "vitest";
-import { missingPrograms } from "../live/daemons.ts";
-import { execute } from "../machine/execute.ts";
 import { installKeys, removeKeys, type TlsKeys } from "./nss.ts";
 
 const missing = await missingPrograms(["certutil", "pk12util", "openssl"]);

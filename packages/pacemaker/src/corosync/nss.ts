@@ -2,11 +2,11 @@
  * Creates the NSS certificate databases for corosync-qdevice and corosync-qnetd from existing certificates.
  * File names, nicknames and trust flags match those of Corosync's own `certutil` scripts.
  */
+
 import { createHash } from "node:crypto";
 import { chmod, chown, mkdtemp, readdir, readFile, rename, rm, stat, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { makeDirectory } from "../machine/directories.ts";
-import { type Execute, executeOk } from "../machine/execute.ts";
+import { type Execute, executeOk, makeDirectory } from "@bulkhead/runtime/machine";
 
 /** All values are PEM-encoded. */
 export interface TlsKeys {

@@ -1,5 +1,5 @@
 /** Reads how long the running Corosync waits for a link's pings, which can differ from what its file implies. */
-import type { Execute } from "../machine/execute.ts";
+import type { Execute } from "@bulkhead/runtime/machine";
 
 const limitMs = 5_000;
 

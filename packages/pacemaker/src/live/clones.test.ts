@@ -1,6 +1,8 @@
 /** Views and commands for groups with clones, with Pacemaker's own scheduler and crm_mon working on a file. */
+
 import { readFile, writeFile } from "node:fs/promises";
 import { type ClusterView, drainProgress, toClusterView } from "@bulkhead/core/mscs";
+import { execute, executeOk, missingPrograms } from "@bulkhead/runtime/machine";
 import { describe, expect, it } from "vitest";
 import {
   withBans,
@@ -12,12 +14,10 @@ import {
   withPin,
 } from "../cib/edit.ts";
 import { readCibFacts } from "../cib/facts.ts";
-import { execute, executeOk } from "../machine/execute.ts";
 import { withCib } from "../testing/cib-file.ts";
 import { withNodesUp } from "../testing/simulate.ts";
 import { parseXml, renderXml, type XmlElement } from "../xml.ts";
 import { readCrmMon } from "./crm-mon.ts";
-import { missingPrograms } from "./daemons.ts";
 
 const hasTools = (await missingPrograms(["crm_simulate", "crm_mon"])).length === 0;
 

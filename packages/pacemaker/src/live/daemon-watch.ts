@@ -2,8 +2,8 @@
  * Checks every second whether the Pacemaker and Corosync daemons are running. A known process costs one small
  * read from /proc. All processes are scanned only when a daemon is missing.
  */
+import { nameLimit, processStat } from "@bulkhead/runtime/machine";
 import { processesNamed } from "./daemons.ts";
-import { nameLimit, processStat } from "./process-stat.ts";
 
 export interface DaemonState {
   name: string;

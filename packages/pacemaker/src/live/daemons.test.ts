@@ -1,9 +1,11 @@
 /** Finding daemons by process name and raising their priority. */
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { copyFile, mkdtemp, readFile, rm } from "node:fs/promises";
 import { getPriority, tmpdir } from "node:os";
 import { join } from "node:path";
+import { execute } from "@bulkhead/runtime/machine";
 import { expect, it } from "vitest";
 import { raiseDaemonPriority, runningDaemons } from "./daemons.ts";
 
@@ -31,4 +33,10 @@ it.skipIf(process.getuid?.() !== 0)("finds a daemon by name and raises its prior
   const gone = { name, running: false, pid: null };
   expect(await runningDaemons([name])).toEqual([gone]);
   raiseDaemonPriority({ ...gone, pid: child.pid ?? null });
+});
+
+it("sees running processes", async () => {
+  const sleeper = execute("sleep", ["60"], { timeoutMs: 2000 });
+  await expect.poll(async () => (await runningDaemons(["sleep"]))[0]?.running).toBe(true);
+  await sleeper;
 });

@@ -1,13 +1,13 @@
 /**
- * Finds running daemons and installed programs through /proc and the file system, which is cheaper than
+ * Finds running daemons through /proc, which is cheaper than
  * querying systemd every few seconds.
  */
+
 import { writeFileSync } from "node:fs";
-import { access, constants, readdir } from "node:fs/promises";
+import { readdir } from "node:fs/promises";
 import { getPriority, setPriority } from "node:os";
 import { setImmediate } from "node:timers/promises";
-import { searchPath } from "../machine/execute.ts";
-import { nameLimit, processStat } from "./process-stat.ts";
+import { nameLimit, processStat } from "@bulkhead/runtime/machine";
 
 export interface Daemon {
   name: string;
@@ -81,25 +81,4 @@ async function scanProcesses(names: readonly string[]): Promise<Map<string, stri
 function processName(pid: string): string {
   const stat = processStat(pid);
   return stat === null || stat.state === "Z" ? "" : stat.name;
-}
-
-/** Returns the programs that are not in the search path. Absolute paths are checked directly. */
-export async function missingPrograms(programs: readonly string[]): Promise<string[]> {
-  const found = await Promise.all(programs.map(isInstalled));
-  return programs.filter((_, index) => found[index] !== true);
-}
-
-async function isInstalled(program: string): Promise<boolean> {
-  const directories = program.startsWith("/")
-    ? [program]
-    : searchPath.map((directory) => `${directory}/${program}`);
-  const results = await Promise.all(
-    directories.map((path) =>
-      access(path, constants.X_OK).then(
-        () => true,
-        () => false,
-      ),
-    ),
-  );
-  return results.includes(true);
 }

@@ -1,8 +1,9 @@
 /** Finds the last lines that a failed resource's program logged on this node. */
+
 import { readFile, stat } from "node:fs/promises";
 import type { CrmMonFailure } from "@bulkhead/core/mscs";
 import { maskText } from "@bulkhead/core/secrets";
-import type { Execute } from "../machine/execute.ts";
+import type { Execute } from "@bulkhead/runtime/machine";
 
 const maxLines = 10;
 const maxLineLength = 300;

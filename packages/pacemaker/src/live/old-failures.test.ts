@@ -1,11 +1,11 @@
 /** What the real crm_mon makes of a failure that was recovered from, but never cleared. */
+
 import { toClusterView } from "@bulkhead/core/mscs";
+import { execute, missingPrograms } from "@bulkhead/runtime/machine";
 import { describe, expect, it } from "vitest";
-import { execute } from "../machine/execute.ts";
 import { withCib } from "../testing/cib-file.ts";
 import { withNodesUp } from "../testing/simulate.ts";
 import { readCrmMon } from "./crm-mon.ts";
-import { missingPrograms } from "./daemons.ts";
 
 const hasTools = (await missingPrograms(["crm_mon"])).length === 0;
 

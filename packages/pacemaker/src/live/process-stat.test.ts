@@ -1,7 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { processStat } from "@bulkhead/runtime/machine";
 import { expect, it, onTestFinished } from "vitest";
-import { processStat } from "./process-stat.ts";
 
 it("reads a process whose name looks like the fields after it", async () => {
   const script = '$| = 1; $0 = "a) Z 1 (b"; print "ready"; <STDIN>';

@@ -18,12 +18,12 @@ import {
   unresponsiveView,
   type WitnessView,
 } from "@bulkhead/core/mscs";
+import type { Execute } from "@bulkhead/runtime/machine";
 import { type CibFacts, cibFactsReader } from "../cib/facts.ts";
 import { type LinkState, readCfgTool } from "../corosync/cfgtool.ts";
 import { isForced } from "../corosync/forced-quorum.ts";
 import { type QdeviceState, readQdeviceTool } from "../corosync/qdevice-tool.ts";
 import { type QuorumState, readQuorumTool } from "../corosync/quorum-tool.ts";
-import type { Execute } from "../machine/execute.ts";
 import { createFullReasonLookup } from "./full-reason.ts";
 import { type LastPoll, withDetails } from "./group-details.ts";
 import { createSharedReasons } from "./shared-reasons.ts";

@@ -6,7 +6,7 @@
 
 import { getOwn } from "@bulkhead/core/fleet";
 import { type CrmMonData, type CrmMonFailure, simulatedFailureReason } from "@bulkhead/core/mscs";
-import type { Execute } from "../machine/execute.ts";
+import type { Execute } from "@bulkhead/runtime/machine";
 import { type FailureLog, readFailureLog } from "./failure-log.ts";
 
 const attributePrefix = "bulkhead-reason-";

@@ -1,10 +1,10 @@
 /** What the real crm_mon shows while Pacemaker rewrites a node's resource history, and what the live view makes of it. */
+
 import { drainProgress } from "@bulkhead/core/mscs";
+import { type Execute, execute, missingPrograms } from "@bulkhead/runtime/machine";
 import { describe, expect, it } from "vitest";
-import { type Execute, execute } from "../machine/execute.ts";
 import { withCib } from "../testing/cib-file.ts";
 import { withNodesUp } from "../testing/simulate.ts";
-import { missingPrograms } from "./daemons.ts";
 import { createLiveReader } from "./read-live-state.ts";
 
 const hasTools = (await missingPrograms(["crm_mon"])).length === 0;

@@ -2,11 +2,12 @@
  * Runs crm_mon, and marks the resources whose history is missing. Pacemaker erases a node's history and writes it again after an election,
  * which a command's write can cause, and in a refresh. In between, everything on that node seems to have stopped.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { CrmMonData } from "@bulkhead/core/mscs";
+import type { Execute } from "@bulkhead/runtime/machine";
 import type { CibFacts } from "../cib/facts.ts";
 import { readStoppedProbes } from "../cib/probe-records.ts";
-import type { Execute } from "../machine/execute.ts";
 import { crmMonArguments, readCrmMon } from "./crm-mon.ts";
 
 /** Most gaps are over by then, and never show as an unknown state. */

@@ -5,7 +5,7 @@
 
 import { spawn } from "node:child_process";
 import { fixedLanguage } from "@bulkhead/core/fleet";
-import { searchPath } from "../machine/execute.ts";
+import { searchPath } from "@bulkhead/runtime/machine";
 
 /** Delay before restarting the tool, which exits while Pacemaker is down or starting. */
 const restartDelayMs = 2_000;

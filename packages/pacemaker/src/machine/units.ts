@@ -2,10 +2,9 @@
  * Controls the Pacemaker and Corosync daemons as systemd units. Only `systemctl` is used, so any compatible
  * replacement works.
  */
+
 import { shellWord } from "@bulkhead/core/fleet";
-import { PacemakerError } from "../errors.ts";
-import { type Execute, executeOk } from "./execute.ts";
-import { thisDistribution } from "./this-distribution.ts";
+import { type Execute, executeOk, ProgramError, thisDistribution } from "@bulkhead/runtime/machine";
 
 export type ClusterUnit = "corosync" | "corosync-qdevice" | "pacemaker" | "corosync-qnetd" | "bulkhead-terms";
 
@@ -73,8 +72,8 @@ export function createUnits(run: Execute) {
 }
 
 function throwStartError(unit: ClusterUnit, error: unknown): never {
-  if (!(error instanceof PacemakerError)) throw error;
-  throw new PacemakerError(
+  if (!(error instanceof ProgramError)) throw error;
+  throw new ProgramError(
     `${unit} failed to start: ${error.message}. See "journalctl -u ${shellWord(unit)}" and ${thisDistribution().corosyncLogs}/corosync.log on this node`,
     error.code,
   );

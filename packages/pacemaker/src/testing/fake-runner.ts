@@ -2,7 +2,9 @@
  * An in-memory runner for testing the code that uses it. It simulates no Pacemaker behavior: each test
  * defines the effect of an action.
  */
+
 import { type CibModel, type ClusterView, type MscsPolicy, unresponsiveView } from "@bulkhead/core/mscs";
+import { ProgramError } from "@bulkhead/runtime/machine";
 import { createActions, type PacemakerActions } from "../actions.ts";
 import { mergeCib } from "../cib/merge.ts";
 import { modelToWrite } from "../cib/trials.ts";
@@ -11,7 +13,6 @@ import { modelDigest, newCib } from "../cib/write.ts";
 import type { LinkState } from "../corosync/cfgtool.ts";
 import type { ForcedQuorumState } from "../corosync/forced-quorum.ts";
 import type { QuorumState } from "../corosync/quorum-tool.ts";
-import { PacemakerError } from "../errors.ts";
 import type { ClusterUnit, Units } from "../machine/units.ts";
 import type { PacemakerRunner } from "../runner.ts";
 import { element, parseXml, type XmlElement } from "../xml.ts";
@@ -97,7 +98,7 @@ export class FakePacemakerRunner implements PacemakerRunner {
 
   edit(change: (cib: XmlElement) => XmlElement): Promise<void> {
     if (this.view.engineBlind !== null)
-      return Promise.reject(new PacemakerError("cibadmin --query: Transport endpoint is not connected", 107));
+      return Promise.reject(new ProgramError("cibadmin --query: Transport endpoint is not connected", 107));
     this.live = change(this.live);
     this.onOrder();
     return Promise.resolve();

@@ -1,13 +1,14 @@
 /**
  * Runs Pacemaker's scheduler on a compiled CIB, without a cluster, to show what runs where after each event.
  */
+
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { CibModel } from "@bulkhead/core/mscs";
+import { execute } from "@bulkhead/runtime/machine";
 import { withNodeAttribute } from "../cib/edit.ts";
 import { newCib } from "../cib/write.ts";
-import { execute } from "../machine/execute.ts";
 import { parseXml, renderXml, type XmlElement } from "../xml.ts";
 
 export interface Simulation {

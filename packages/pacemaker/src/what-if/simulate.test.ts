@@ -1,12 +1,11 @@
 /** Runs the scheduler on a CIB from a running lab pair, with real operation history. */
+
 import { readFile } from "node:fs/promises";
 import { decompile, plannedState, type WhatIfEvent } from "@bulkhead/core/mscs";
 import { samplePair } from "@bulkhead/core/mscs/testing/sample";
+import { execute, MissingToolError, missingPrograms } from "@bulkhead/runtime/machine";
 import { expect, it } from "vitest";
 import { readCib } from "../cib/read.ts";
-import { MissingToolError } from "../errors.ts";
-import { missingPrograms } from "../live/daemons.ts";
-import { execute } from "../machine/execute.ts";
 import { parseXml } from "../xml.ts";
 import { simulate } from "./simulate.ts";
 

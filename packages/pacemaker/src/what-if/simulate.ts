@@ -3,6 +3,7 @@
  * translates its plan to MSCS terms. Membership and quorum are computed by core, because Corosync has no
  * simulation tool.
  */
+
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -19,10 +20,9 @@ import {
   resourceId,
   type WhatIfEvent,
 } from "@bulkhead/core/mscs";
+import { type Execute, executeOk, MissingToolError, ProgramError } from "@bulkhead/runtime/machine";
 import { withItems, withProperty } from "../cib/edit.ts";
 import { newCib } from "../cib/write.ts";
-import { MissingToolError, PacemakerError } from "../errors.ts";
-import { type Execute, executeOk } from "../machine/execute.ts";
 import { child, element, parseXml, renderXml, type XmlElement } from "../xml.ts";
 import { simulationOf, withPromotionScores } from "./simulate-event.ts";
 import { runningFrom, stepsFromGraph } from "./simulate-read.ts";
@@ -36,7 +36,7 @@ export interface SimulateInput {
 }
 
 /**
- * Rejects with `PacemakerError` if crm_simulate is missing or rejects the configuration. Takes about 100 ms. The
+ * Rejects with `ProgramError` if crm_simulate is missing or rejects the configuration. Takes about 100 ms. The
  * reasons for each outcome are added later by `explain` in core.
  */
 export async function simulate(run: Execute, input: SimulateInput): Promise<Prediction> {
@@ -145,7 +145,7 @@ async function runCrmSimulate(
 
 /** `env` exits with 127 if the program does not exist. */
 function rethrowMissingTool(error: unknown): never {
-  throw error instanceof PacemakerError && error.code === 127 ? new MissingToolError("crm_simulate") : error;
+  throw error instanceof ProgramError && error.code === 127 ? new MissingToolError("crm_simulate") : error;
 }
 
 /** The groups in the policy after the event, followed by the removed ones. */

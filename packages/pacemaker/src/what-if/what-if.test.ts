@@ -2,6 +2,7 @@
  * End-to-end what-if on the sample pair, with one test per failover and quorum rule. Pacemaker's scheduler
  * predicts, and core explains.
  */
+
 import {
   compileCib,
   explain,
@@ -15,9 +16,8 @@ import {
   type WhatIfEvent,
 } from "@bulkhead/core/mscs";
 import { sampleCommon, sampleGroup, samplePair, sampleRestart } from "@bulkhead/core/mscs/testing/sample";
+import { execute, missingPrograms } from "@bulkhead/runtime/machine";
 import { expect, test } from "vitest";
-import { missingPrograms } from "../live/daemons.ts";
-import { execute } from "../machine/execute.ts";
 import { simulate as simulateCib } from "../testing/simulate.ts";
 import { simulate } from "./simulate.ts";
 

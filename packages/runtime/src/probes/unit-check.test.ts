@@ -8,5 +8,5 @@ test.each([
   ["LoadState=not-found\nActiveState=inactive\n", { ok: false, text: "unit web does not exist" }],
   ["", { ok: false, text: "systemd does not respond", isUnasked: true }],
 ])("a unit probe reads %j", async (stdout, outcome) => {
-  expect(await checkUnit("web", async () => ({ exitCode: 0, stdout, stderr: "" }))).toEqual(outcome);
+  expect(await checkUnit("web", async () => ({ code: 0, stdout, stderr: "" }))).toEqual(outcome);
 });

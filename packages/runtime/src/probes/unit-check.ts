@@ -1,7 +1,7 @@
 /** Asks systemd whether a unit is active, with the same result as `systemctl is-active`. */
 
 import type { ProbeOutcome } from "@bulkhead/core/probes";
-import { type RunCommand, runCommand } from "../run-command.ts";
+import { type RunCommand, runCommand } from "../run-program.ts";
 
 const activeStates = ["active", "reloading", "refreshing"];
 

@@ -1,8 +1,9 @@
 /** Compares this node with its source before a cutover. The copy shows every role and database, also once the source has stopped. */
+
 import { adminFindings, type Comparison, compareWithSource } from "@bulkhead/core/mscs";
+import { waitUntil } from "@bulkhead/runtime";
 import { asPostgres, shell } from "../../inspector/postgres/access.ts";
 import type { Layout } from "../../inspector/postgres/queries.ts";
-import { waitUntil } from "../../wait.ts";
 import { errorOf, literal, queryLocally, runLocally } from "../sql.ts";
 import { type Machine, runnerFor, runningLayout, type Target } from "../target.ts";
 import { readInstallation, type Software, softwareSql } from "./installation.ts";

@@ -1,8 +1,9 @@
 /** Comparisons with a real source: before the copy, and on the copy once the source has stopped. */
+
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import type { DatabaseAnswer, ReplicatedResource, Source } from "@bulkhead/core/mscs";
 import { secretReference } from "@bulkhead/core/secrets";
-import { execute, executeOk } from "@bulkhead/pacemaker";
+import { execute, executeOk } from "@bulkhead/runtime";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { canRunPostgres, DatabaseNode, freePort } from "../../testing/database-node.ts";
 

@@ -1,5 +1,5 @@
 /** Has the source and this node sort the same strings. Equal names and versions of a locale don't prove an equal order. */
-import { type Execute, executeOk } from "@bulkhead/pacemaker";
+import { type Execute, executeOk } from "@bulkhead/runtime";
 
 /** Case, punctuation, digits and digraphs. Every encoding has these. */
 const ascii =

@@ -1,6 +1,7 @@
 /** Reads the roles and the catalog of every database, from a source or from this node's copy of it. */
+
 import type { Collation, DatabaseCatalog, SourceData, SourceDatabase } from "@bulkhead/core/mscs";
-import type { Execution } from "@bulkhead/pacemaker";
+import type { Execution } from "@bulkhead/runtime";
 import { errorOf } from "../sql.ts";
 import { type SortOrder, sortOrdersSql } from "./sort-orders.ts";
 

@@ -1,6 +1,7 @@
 /** Reads what only the running source knows, from each of its servers. */
+
 import type { Source, SourceData, SourceServer, SourceSession } from "@bulkhead/core/mscs";
-import type { Execution } from "@bulkhead/pacemaker";
+import type { Execution } from "@bulkhead/runtime";
 import { sourceConnection } from "../declared-files.ts";
 import { type Connection, errorOf, identifier, runRemotely } from "../sql.ts";
 import { type Machine, runnerFor } from "../target.ts";

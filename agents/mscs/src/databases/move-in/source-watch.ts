@@ -3,8 +3,7 @@ import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
 import { reportedAttribute, withFleetNames } from "@bulkhead/pacemaker";
-import { createSerialQueue } from "@bulkhead/runtime";
-import { readTextOrEmpty, writeIfChanged } from "../../files.ts";
+import { createSerialQueue, readTextOrEmpty, writeIfChanged } from "@bulkhead/runtime";
 import { type Machine, runningLayout, type Target } from "../target.ts";
 import { readSourceHosts, type SourceHost, sourceAsker } from "./source-server.ts";
 

@@ -2,6 +2,7 @@
  * Collects network facts on this node: interfaces, peer reachability, group addresses, name resolution, ports
  * and the witness.
  */
+
 import { lookup } from "node:dns/promises";
 import { performance } from "node:perf_hooks";
 import { setTimeout as pause } from "node:timers/promises";
@@ -19,9 +20,8 @@ import {
 } from "@bulkhead/core/mscs";
 import { testUdpPort } from "@bulkhead/net/port-test";
 import { triggerNeighborLookup, tryConnect } from "@bulkhead/net/reachability";
-import { type Execute, missingPrograms, readLinks } from "@bulkhead/pacemaker";
-import { readTextOrEmpty } from "../../files.ts";
-import { unsandboxed } from "../../outside-sandbox.ts";
+import { readLinks } from "@bulkhead/pacemaker";
+import { type Execute, missingPrograms, readTextOrEmpty, unsandboxed } from "@bulkhead/runtime";
 import { firstOutputLine } from "../machine.ts";
 
 const responseTimeoutMs = 1_000;

@@ -1,9 +1,10 @@
 /** Collecting validation facts, from this machine and from recorded tool output. */
+
 import { createServer } from "node:net";
 import { samplePair } from "@bulkhead/core/mscs/testing/sample";
 import { secretReference } from "@bulkhead/core/secrets";
-import { type Execute, execute } from "@bulkhead/pacemaker";
 import { readNodeFacts, readWitnessFacts } from "@bulkhead/protocol";
+import { type Execute, execute } from "@bulkhead/runtime";
 import { expect, it } from "vitest";
 import { handleAgents, handleInspect } from "../handlers.ts";
 import { findMac, interfaceFacts, peerFacts } from "./network.ts";

@@ -1,6 +1,7 @@
 /**
  * Collects the facts about this machine that a pair's validation needs (`mscs.inspect`). Core evaluates them.
  */
+
 import {
   compileCib,
   type MscsPolicy,
@@ -9,9 +10,8 @@ import {
   type WitnessFacts,
 } from "@bulkhead/core/mscs";
 import { holdTcpPort } from "@bulkhead/net/port-test";
-import { isExampleCluster, runningDaemons, thisDistribution } from "@bulkhead/pacemaker";
-import { readTextOrEmpty } from "../../files.ts";
-import { unsandboxed } from "../../outside-sandbox.ts";
+import { isExampleCluster, runningDaemons } from "@bulkhead/pacemaker";
+import { readTextOrEmpty, thisDistribution, unsandboxed } from "@bulkhead/runtime";
 import {
   agentFacts,
   bootUnits,

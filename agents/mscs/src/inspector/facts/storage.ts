@@ -2,6 +2,7 @@
  * Collects facts about the disks of `filesystem` resources and about the fence devices, as seen from this
  * node.
  */
+
 import {
   type DiskFact,
   type FenceDevice,
@@ -13,9 +14,7 @@ import {
   statusInput,
 } from "@bulkhead/core/mscs";
 import { secretsUsedBy } from "@bulkhead/core/secrets";
-import type { Execute } from "@bulkhead/pacemaker";
-import { readTextOrEmpty } from "../../files.ts";
-import { unsandboxed } from "../../outside-sandbox.ts";
+import { type Execute, readTextOrEmpty, unsandboxed } from "@bulkhead/runtime";
 
 /** Longer than the fence agents' own 20 s timeout, so that they can report it themselves. */
 const fenceMs = 30_000;

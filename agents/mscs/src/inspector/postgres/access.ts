@@ -2,8 +2,7 @@
  * Runs programs and reads files as the server's user. That shows what the server could read, and an include cannot make
  * root read anything. Child processes do the reading, so the agent never holds a shared disk or waits on a dead one.
  */
-import { type Execute, executeOk } from "@bulkhead/pacemaker";
-import { runsAsService } from "../../outside-sandbox.ts";
+import { type Execute, executeOk, runsAsService } from "@bulkhead/runtime";
 
 export function hiddenBySandbox(): string[] {
   return runsAsService() ? ["/home", "/root", "/tmp", "/var/tmp"] : [];

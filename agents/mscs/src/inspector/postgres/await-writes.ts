@@ -1,9 +1,10 @@
 /** Handles `mscs.awaitWrites`. Pacemaker would report the same a few hundred milliseconds later, and clients are waiting. */
+
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
-import { execute } from "@bulkhead/pacemaker";
 import type { CommandResult } from "@bulkhead/protocol";
+import { execute } from "@bulkhead/runtime";
 import { asPostgres } from "./access.ts";
 import { layoutsOf } from "./layout.ts";
 import { query } from "./queries.ts";

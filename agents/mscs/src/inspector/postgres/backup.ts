@@ -11,9 +11,8 @@ import {
   walGap,
 } from "@bulkhead/core/mscs";
 import { isUpgradeOfStanza, lastBackupIn } from "@bulkhead/core/mscs/pgbackrest";
-import { type Execute, execute } from "@bulkhead/pacemaker";
 import type { CommandResult } from "@bulkhead/protocol";
-import { unsandboxed } from "../../outside-sandbox.ts";
+import { type Execute, execute, unsandboxed } from "@bulkhead/runtime";
 import { asPostgres } from "./access.ts";
 import { listCommand, parseListing } from "./archive-listing.ts";
 import { readBackupTime } from "./backup-time.ts";

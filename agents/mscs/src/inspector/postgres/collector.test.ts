@@ -1,7 +1,8 @@
 /** Collects facts from real servers in a temporary directory. BULKHEAD_TEST_POSTGRES names another version's programs. */
+
 import { globSync, mkdtempSync, rmSync } from "node:fs";
 import type { PostgresFacts } from "@bulkhead/core/mscs";
-import { type Execute, execute, executeOk } from "@bulkhead/pacemaker";
+import { type Execute, execute, executeOk } from "@bulkhead/runtime";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { asPostgres } from "./access.ts";
 import { Collector } from "./collector.ts";

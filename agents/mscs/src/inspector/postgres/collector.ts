@@ -1,7 +1,6 @@
 /** Collects this node's facts about one PostgreSQL resource. A poll that finds nothing changed and nothing due runs at most `stat`. */
 import { isRaisedOnReplica, type PostgresFacts, reportedSetting } from "@bulkhead/core/mscs";
-import type { Execute } from "@bulkhead/pacemaker";
-import type { Clock } from "@bulkhead/runtime";
+import type { Clock, Execute } from "@bulkhead/runtime";
 import { asPostgres, createReader, hiddenBySandbox } from "./access.ts";
 import { Databases } from "./databases.ts";
 import { examineInstallation, type Installation } from "./installation.ts";

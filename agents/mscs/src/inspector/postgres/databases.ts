@@ -2,7 +2,7 @@
 
 import { basename } from "node:path";
 import type { PostgresFacts } from "@bulkhead/core/mscs";
-import type { Execute } from "@bulkhead/pacemaker";
+import type { Execute } from "@bulkhead/runtime";
 import { shell } from "./access.ts";
 import type { CatalogNeeds } from "./needs.ts";
 import { type Catalog, type Database, type Layout, queryCatalog } from "./queries.ts";

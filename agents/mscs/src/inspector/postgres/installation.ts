@@ -1,7 +1,8 @@
 /** Examines a node's PostgreSQL files: settings, access rules, TLS files, libraries and locales. It needs no server. */
+
 import { dirname, resolve } from "node:path";
 import { type PostgresFacts, postgresSettings, reportedSetting } from "@bulkhead/core/mscs";
-import type { Execute } from "@bulkhead/pacemaker";
+import type { Execute } from "@bulkhead/runtime";
 import { type Reader, shell } from "./access.ts";
 import { digestsOf, readRules, readSettings, type Settings } from "./config-files.ts";
 import type { Needs } from "./needs.ts";

@@ -2,7 +2,9 @@
  * A database's requirements. Only the primary can read them, so it passes them to the standby in a private node
  * attribute. Pacemaker keeps those out of the CIB, so they never start a transition.
  */
-import { type Execute, logStamp, maxStampAgeMs } from "@bulkhead/pacemaker";
+
+import { logStamp, maxStampAgeMs } from "@bulkhead/pacemaker";
+import type { Execute } from "@bulkhead/runtime";
 import type { Include } from "./config-files.ts";
 
 export interface CatalogNeeds {

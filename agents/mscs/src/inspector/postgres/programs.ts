@@ -1,7 +1,8 @@
 /** Finds the programs of the PostgreSQL server on this node. */
+
 import { readdir } from "node:fs/promises";
 import type { MscsPolicy, MscsResource } from "@bulkhead/core/mscs";
-import { missingPrograms } from "@bulkhead/pacemaker";
+import { missingPrograms } from "@bulkhead/runtime";
 import { installHint } from "../machine.ts";
 
 /** Versioned server directories, as used by Debian and by PostgreSQL's own RPM repository. */

@@ -1,6 +1,7 @@
 /** The queries for PostgreSQL 13 to 18. Columns that only some versions have are read through `to_jsonb`. */
+
 import { droppedWalFile, type PostgresFacts, postgresSettings } from "@bulkhead/core/mscs";
-import type { Execute } from "@bulkhead/pacemaker";
+import type { Execute } from "@bulkhead/runtime";
 import type { CatalogNeeds } from "./needs.ts";
 
 export interface Layout {

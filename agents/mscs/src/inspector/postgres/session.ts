@@ -1,6 +1,5 @@
 /** One psql that stays logged in to the local server while it is in use. The agent's own process cannot log in as postgres. */
-import { type Dialog, startDialog } from "@bulkhead/pacemaker";
-import type { Clock } from "@bulkhead/runtime";
+import { type Clock, type Dialog, startDialog } from "@bulkhead/runtime";
 import { becomePostgres } from "./access.ts";
 import { psqlCommand, type Server } from "./queries.ts";
 

@@ -1,8 +1,7 @@
 /** PostgreSQL resources about which a node has no facts. */
 import type { MscsResource } from "@bulkhead/core/mscs";
 import { sampleCommon, sampleGroup, samplePair } from "@bulkhead/core/mscs/testing/sample";
-import type { Execute } from "@bulkhead/pacemaker";
-import { systemClock } from "@bulkhead/runtime";
+import { type Execute, systemClock } from "@bulkhead/runtime";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { createPostgresWatch } from "./watch.ts";
 

@@ -8,8 +8,7 @@ import {
   type Readiness,
   resourceId,
 } from "@bulkhead/core/mscs";
-import { type Execute, execute } from "@bulkhead/pacemaker";
-import { type ModuleContext, NextRead } from "@bulkhead/runtime";
+import { type Execute, execute, type ModuleContext, NextRead } from "@bulkhead/runtime";
 import { hiddenBySandbox, shell } from "./access.ts";
 import { Collector } from "./collector.ts";
 import { layoutOf } from "./layout.ts";

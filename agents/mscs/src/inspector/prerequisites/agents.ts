@@ -9,7 +9,7 @@ import {
   type MscsPolicy,
   primitivesOf,
 } from "@bulkhead/core/mscs";
-import { thisDistribution } from "@bulkhead/pacemaker";
+import { thisDistribution } from "@bulkhead/runtime";
 import { installHint, type Machine } from "../machine.ts";
 
 const ocfDirectory = "/usr/lib/ocf/resource.d";

@@ -1,7 +1,8 @@
 /** Each missing prerequisite is reported with its fix. */
+
 import { distributionOf } from "@bulkhead/core/fleet";
 import { sampleCommon, sampleGroup, samplePair } from "@bulkhead/core/mscs/testing/sample";
-import { missingPrograms } from "@bulkhead/pacemaker";
+import { missingPrograms } from "@bulkhead/runtime";
 import { expect, it } from "vitest";
 import { policy } from "../../testing/harness.ts";
 import { withPostgresPrograms } from "../postgres/programs.ts";

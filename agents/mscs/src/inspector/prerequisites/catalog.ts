@@ -1,7 +1,8 @@
 /** Everything that a policy needs on this node. The same list refuses a policy and, later, shows that the node is no longer ready. */
+
 import { checkMinimumVersion, tooOldFix } from "@bulkhead/core/fleet";
 import type { MissingPrerequisite, MscsPolicy } from "@bulkhead/core/mscs";
-import { type Execute, execute, MissingToolError, missingPrograms } from "@bulkhead/pacemaker";
+import { type Execute, execute, MissingToolError, missingPrograms } from "@bulkhead/runtime";
 import { missingForWatchdog } from "../../watchdog/device.ts";
 import { type Machine, pairPrograms, programFacts, thisMachine } from "../machine.ts";
 import { missingAgents } from "./agents.ts";

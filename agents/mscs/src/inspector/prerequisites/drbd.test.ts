@@ -1,8 +1,9 @@
 /** DRBD's fence-peer handler with a Pacemaker that writes node states as timestamps. */
+
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { type Execute, execute } from "@bulkhead/pacemaker";
+import { type Execute, execute } from "@bulkhead/runtime";
 import { expect, it, onTestFinished } from "vitest";
 import { drbdHandlerFaults } from "./drbd.ts";
 

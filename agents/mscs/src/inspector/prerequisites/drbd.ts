@@ -3,9 +3,7 @@
 import { hostname } from "node:os";
 import { shellWord } from "@bulkhead/core/fleet";
 import type { MissingPrerequisite, MscsPolicy } from "@bulkhead/core/mscs";
-import type { Execute } from "@bulkhead/pacemaker";
-import { readTextOrEmpty } from "../../files.ts";
-import { unsandboxed } from "../../outside-sandbox.ts";
+import { type Execute, readTextOrEmpty, unsandboxed } from "@bulkhead/runtime";
 import { versionOf } from "../machine.ts";
 
 type Fault = Pick<MissingPrerequisite, "text" | "fix">;

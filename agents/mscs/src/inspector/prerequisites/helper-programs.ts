@@ -1,4 +1,5 @@
 /** The programs that resource and fence agents call. Distributions often only recommend their packages. */
+
 import { forAllDistributions, installCommand, type PackageNames } from "@bulkhead/core/fleet";
 import {
   type FenceDevice,
@@ -10,7 +11,8 @@ import {
   powerFencingFix,
   unfencingText,
 } from "@bulkhead/core/mscs";
-import { describeFenceAgent, execute, type FenceAgent } from "@bulkhead/pacemaker";
+import { describeFenceAgent, type FenceAgent } from "@bulkhead/pacemaker";
+import { execute } from "@bulkhead/runtime";
 import type { Machine } from "../machine.ts";
 
 const snmp = { debian: "snmp", redhat: "net-snmp-utils", suse: "net-snmp" };

@@ -1,6 +1,7 @@
 /** Checks that the resource agent of each replicated resource can promote and demote it. */
+
 import { type MissingPrerequisite, type MscsPolicy, runsOf } from "@bulkhead/core/mscs";
-import { type Execute, execute } from "@bulkhead/pacemaker";
+import { type Execute, execute } from "@bulkhead/runtime";
 
 /** An agent whose metadata cannot be read passes, because that says nothing about its actions. */
 export async function missingPromotion(

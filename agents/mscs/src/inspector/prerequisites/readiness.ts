@@ -12,7 +12,7 @@ import {
   watchdogOf,
   withDependencies,
 } from "@bulkhead/core/mscs";
-import { type Execute, execute } from "@bulkhead/pacemaker";
+import { type Execute, execute } from "@bulkhead/runtime";
 import { isSoftdog } from "../../watchdog/device.ts";
 import { firstOutputLine, thisMachine, versionOf } from "../machine.ts";
 import { withPostgresPrograms } from "../postgres/programs.ts";

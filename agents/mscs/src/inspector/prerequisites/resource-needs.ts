@@ -1,7 +1,8 @@
 /** The files, programs and user that a resource needs on a node besides its agent. */
+
 import { shellWord } from "@bulkhead/core/fleet";
 import { isDrbdDevice, type MscsResource } from "@bulkhead/core/mscs";
-import type { Execute } from "@bulkhead/pacemaker";
+import type { Execute } from "@bulkhead/runtime";
 
 export interface Prerequisites {
   /** Names in PATH, or absolute paths. */

@@ -2,8 +2,7 @@
  * Checks paths and file system types as Pacemaker's agents see them, using one process outside the agent's
  * sandbox.
  */
-import { type Execute, executeOk } from "@bulkhead/pacemaker";
-import { unsandboxed } from "../../outside-sandbox.ts";
+import { type Execute, executeOk, unsandboxed } from "@bulkhead/runtime";
 
 interface PathFact {
   isDirectory: boolean;

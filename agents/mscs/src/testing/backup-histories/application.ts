@@ -1,8 +1,9 @@
 /** A client that commits rows, tables and databases, records each commit, and reads back what a database has. */
+
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
-import { startDialog } from "@bulkhead/pacemaker";
+import { startDialog } from "@bulkhead/runtime";
 import { becomePostgres } from "../../inspector/postgres/access.ts";
 import type { Site } from "../backup-site.ts";
 import { ClientRecord } from "./record.ts";

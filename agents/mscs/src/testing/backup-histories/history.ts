@@ -1,9 +1,10 @@
 /** One seeded history of a database and its backups. The steps are the controller's and the pair's, on one machine. */
+
 import { renameSync, rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorText } from "@bulkhead/core/fleet";
 import { backupNeed, type DatabaseTask, type TaskState, type TimeRange } from "@bulkhead/core/mscs";
-import { execute } from "@bulkhead/pacemaker";
+import { execute } from "@bulkhead/runtime";
 import { type Random, randomFrom } from "@bulkhead/testkit/random";
 import { asOwner } from "../../backups/programs.ts";
 import { Site, stanza, target } from "../backup-site.ts";

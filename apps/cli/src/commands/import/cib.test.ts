@@ -1,4 +1,5 @@
 /** A hand-written cluster, from its saved CIB to the fleet file, the plan and the agent's writes. */
+
 import { readFileSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -8,7 +9,6 @@ import {
   adoptCib,
   adoptSavedCib,
   inspectCib,
-  missingPrograms,
   modelFor,
   parseXml,
   renderXml,
@@ -16,6 +16,7 @@ import {
   withRevision,
   type XmlElement,
 } from "@bulkhead/pacemaker";
+import { missingPrograms } from "@bulkhead/runtime/machine";
 import { formatPair, parseFleet } from "@bulkhead/spec";
 import { describe, expect, it } from "vitest";
 import { addedActions, planned, running, written } from "../../testing/cib-check.ts";

@@ -2,8 +2,8 @@
 import { mkdtemp, readdir, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Execute, execute } from "@bulkhead/pacemaker";
 import { expect, it, onTestFinished } from "vitest";
+import { type Execute, execute } from "./execute.ts";
 import { unsandboxed } from "./outside-sandbox.ts";
 
 function recording() {

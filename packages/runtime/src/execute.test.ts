@@ -1,8 +1,6 @@
 /** Running programs: input, output, timeouts, and the error for a missing program. */
 import { expect, it } from "vitest";
-import { MissingToolError } from "../errors.ts";
-import { missingPrograms, runningDaemons } from "../live/daemons.ts";
-import { execute, executeOk } from "./execute.ts";
+import { execute, executeOk, MissingToolError, missingPrograms } from "./execute.ts";
 
 it("passes stdin and returns stdout and stderr", async () => {
   const done = await execute("sh", ["-c", "cat; echo no >&2; exit 3"], { stdin: "yes" });
@@ -41,9 +39,6 @@ it("uses the tool's last output lines as the error", async () => {
   await expect(executeOk(execute, ["sh", "-c", `echo "${xml}"; exit 1`])).rejects.toThrow("no plan (exit 1)");
 });
 
-it("sees installed programs and running processes", async () => {
+it("sees installed programs", async () => {
   expect(await missingPrograms(["sh", "/bin/sh", "crm_not_there"])).toEqual(["crm_not_there"]);
-  const sleeper = execute("sleep", ["60"], { timeoutMs: 2000 });
-  await expect.poll(async () => (await runningDaemons(["sleep"]))[0]?.running).toBe(true);
-  await sleeper;
 });
