@@ -41,10 +41,11 @@ const realTime = {
   sequence: { groupOrder: 1 },
 };
 
-/** Simulations that go through every state or every combination of settings. CI runs them beside a lab, which mostly waits. */
-const exploration = [
+/** Simulations that go through every state or every combination of settings. CI runs those whose inputs have changed. */
+export const exploration = [
   "packages/testkit/src/replication/explore.test.ts",
-  "agents/wlbs/src/{blocked-heartbeats,deaf-hosts}.test.ts",
+  "agents/wlbs/src/blocked-heartbeats.test.ts",
+  "agents/wlbs/src/deaf-hosts.test.ts",
 ];
 
 /** These only compute, so CPU speed cannot affect their results. They run at low priority beside the lab. */

@@ -14,12 +14,19 @@ import { print, reportError, UserError } from "./lib/steps.ts";
 import { Tally } from "./lib/tally.ts";
 import { changedPart } from "./lib/test-run/changed.ts";
 import { cpuName } from "./lib/test-run/cpu-name.ts";
-import { fitsInto, ledgerName, readLedger, staleFirst } from "./lib/test-run/ledger.ts";
+import { fitsInto, ledgerName, readLedger } from "./lib/test-run/ledger.ts";
 import type { Part } from "./lib/test-run/part.ts";
 import { ciParts, quickParts } from "./lib/test-run/parts.ts";
 import { installAtOnce } from "./lib/test-run/programs.ts";
 import { type PartResult, runPart } from "./lib/test-run/run-part.ts";
-import { ledgerFile, listSlices, recordSlice, testedCommit } from "./lib/test-run/slice-results.ts";
+import {
+  dueSlices,
+  ledgerFile,
+  listSlices,
+  recordSlice,
+  staleSlices,
+  testedCommit,
+} from "./lib/test-run/slice-results.ts";
 import { slices } from "./lib/test-run/slices.ts";
 import { createRun } from "./lib/test-run/test-run.ts";
 import { keepTimings, timingLine } from "./lib/test-run/timings.ts";
@@ -31,7 +38,8 @@ const usage = `Usage: npm test -- [options]
 
   --changed        check only what differs from the last commit, and run its nearest tests
   --ci             run the parts that CI adds to the quick check
-  --stale MINUTES  run slices for about that long: failed ones first, then those that never ran, then the oldest
+  --stale MINUTES  run slices for about that long: failed ones first, then new ones, those whose code has changed, and the oldest
+  --release        run the slices that this commit still needs for a release (under three hours)
   --long           run all slices: the long tests, at full size and with every version (several hours)
   --list           name the slices, with their latest results from ${ledgerName}
   --only LIST      run these parts or slices, comma separated
@@ -59,7 +67,7 @@ interface Options {
   list: boolean;
 }
 
-function readOptions(): Options {
+async function readOptions(): Promise<Options> {
   const flag = { type: "boolean", default: false } as const;
   const options = {
     only: { type: "string" },
@@ -67,13 +75,14 @@ function readOptions(): Options {
     grep: { type: "string", default: "" },
     changed: flag,
     ci: flag,
+    release: flag,
     long: flag,
     list: flag,
     keep: flag,
   } as const;
-  const { only, stale, changed, ci, long, ...rest } = parseArgumentsOrHelp(options, usage);
+  const { only, stale, changed, ci, release, long, ...rest } = parseArgumentsOrHelp(options, usage);
   // With --only, --long selects nothing, and runs a part of CI at full size.
-  const choices = { only, stale, changed, ci, long: long && only === undefined };
+  const choices = { only, stale, changed, ci, release, long: long && only === undefined };
   const given = Object.entries(choices).filter(([, value]) => value !== undefined && value !== false);
   if (given.length > 1)
     throw new UserError(
@@ -83,10 +92,17 @@ function readOptions(): Options {
     );
   if (stale !== undefined) {
     requireNumbers({ stale });
-    const selected = staleFirst(readLedger(ledgerFile), slices);
-    return { ...rest, selected, minutes: Number(stale), isLong: true };
+    return { ...rest, selected: await staleSlices(), minutes: Number(stale), isLong: true };
   }
-  const usual = changed ? [changedPart] : long ? slices : ci ? ciParts : quickParts;
+  const usual = changed
+    ? [changedPart]
+    : release
+      ? await dueSlices()
+      : long
+        ? slices
+        : ci
+          ? ciParts
+          : quickParts;
   const selected = only === undefined ? usual : partsNamed(only.split(","));
   const isLong = long || selected.some((part) => slices.includes(part));
   return { ...rest, selected, minutes: Number.POSITIVE_INFINITY, isLong };
@@ -120,7 +136,7 @@ async function setUp(selected: readonly Part[]): Promise<void> {
 }
 
 async function main(): Promise<number> {
-  const { selected, minutes, grep, keep, isLong, list } = readOptions();
+  const { selected, minutes, grep, keep, isLong, list } = await readOptions();
   if (list) {
     await listSlices();
     return 0;

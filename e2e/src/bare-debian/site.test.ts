@@ -1,63 +1,27 @@
-/**
- * A site on bare Debian, at the manual's settings. It is installed with the last release, upgraded by the package, and then put
- * through failures and restores.
- */
-import { join } from "node:path";
-import { setTimeout as pause } from "node:timers/promises";
-import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
+/** A site on bare Debian is installed from this commit's package, and then put through failures and restores. */
+import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { cli } from "../cli.ts";
 import { database, inject, nodeOf } from "../coverage/cells.ts";
 import { waitUntilHealthy } from "../coverage/judge.ts";
 import { expectRestored, makeMistake } from "../databases/restores.ts";
 import { typed } from "../databases/site.ts";
-import {
-  applyEdited,
-  deploy,
-  owner,
-  pairView,
-  pauseNode,
-  servedBy,
-  waitForHealthyPair,
-  withoutFencing,
-} from "../fleet.ts";
-import { keepJournalsOnFailure } from "../journals.ts";
-import { runPlaybook } from "../machines/ansible.ts";
-import type { Background } from "../machines/background.ts";
-import { bareSystem } from "../machines/bare-system.ts";
-import {
-  all,
-  asClient,
-  createDatabase,
-  front,
-  pair,
-  prepareMachine,
-  prepareServers,
-  sh,
-  witness,
-} from "../machines/first-site.ts";
+import { applyEdited, deploy, owner, pairView, pauseNode, withoutFencing } from "../fleet.ts";
+import { all, asClient, pair, sh, witness } from "../machines/first-site.ts";
 import {
   buildPackage,
   enrollAsPrinted,
-  installController,
   pointHostName,
   restoreElsewhere,
   runOn,
 } from "../machines/installed.ts";
 import { command, unusedCommands } from "../machines/manual.ts";
-import { extractRelease, hasRelease } from "../machines/released.ts";
 import {
-  applyFirstFleet,
-  bootOnly,
   risksFromDoctor,
   runLocally,
   setUpWebServer,
-  startMachines,
-  startRequests,
   uninstall,
   waitUntilOnline,
-  withLabFencing,
 } from "../machines/steps.ts";
-import { addShop, commits, restoreSettings, saveSettings } from "../replicated/admin.ts";
 import {
   heal,
   home,
@@ -68,286 +32,156 @@ import {
   whileWriting,
 } from "../replicated/pair.ts";
 import { waitForRest } from "../replicated/rest.ts";
-import {
-  restoreToPointInTime,
-  returnInWrongOrder,
-  returnOnlyReplica,
-  stallOnlyDisk,
-} from "../replicated/scenarios.ts";
-import { data, installed, lab, until, vip } from "../system.ts";
+import { returnInWrongOrder, returnOnlyReplica, stallOnlyDisk } from "../replicated/scenarios.ts";
+import { installed, lab } from "../system.ts";
 import { changeToken } from "../timing-change.ts";
+import { address, buildSite, controller, resetSite, servers, skipFencing, useBareMachines } from "./site.ts";
 
-const { BULKHEAD_SUITE: suite = "trixie", BULKHEAD_RELEASE: release = "" } = process.env;
-const controller = "web-3";
-/** The lab's clients expect the database here. */
-const address = "10.77.0.50";
-/** The site starts without this field, so that a test can add it. */
-const skipFencing = ", waitForFencing: false";
-
-let machines: Background | undefined;
-let releasedPackage = "";
-let currentPackage: Promise<string>;
+const machines = useBareMachines(buildPackage);
 let isDeployed = false;
 
-async function packageRelease(): Promise<void> {
-  const directory = join(data, "released");
-  await extractRelease(release, directory);
-  releasedPackage = await buildPackage([
-    join(import.meta.dirname, "../machines/package-program.ts"),
-    directory,
-  ]);
-}
+it("the manual's steps and playbook build a site", async () => {
+  await buildSite(machines.packageFile);
+  isDeployed = true;
+});
 
-async function bootMachines(): Promise<void> {
-  machines = startMachines("--system", await bareSystem(suite));
-  await bootOnly(machines, [...all, controller]);
-}
-
-/** Each postmaster's process ID and start time, and the failures that Pacemaker has counted. */
-const servers = async () => [
-  await Promise.all(pair.map((node) => sh(node, `head -n 3 ${home}/main/postmaster.pid`))),
-  (await pairView())?.groups.flatMap(({ resources }) => resources.map(({ failCount }) => failCount)),
-];
-
-async function expectNoDisruption(change: () => Promise<unknown>): Promise<void> {
-  const before = await servers();
-  const visited = await startRequests();
-  const writing = whileWriting(async () => {
-    await change();
-    await waitUntilOnline(all);
-    // A standby's agent would write to Pacemaker after 10 s.
-    await pause(12_000);
-    await protectedPair();
-  });
-  await Promise.allSettled([writing]);
-  const visits = await visited();
-  await writing;
-  expect(visits).toMatch(/^0 of /);
-  expect(await servers()).toEqual(before);
-  await cli(0, "mscs", "drift", "data");
-}
-
-describe.skipIf(!hasRelease)(suite, () => {
-  beforeAll(async () => {
-    await Promise.all([packageRelease(), bootMachines()]);
-    installed.node = controller;
-  });
-  beforeEach(keepJournalsOnFailure);
-  afterAll(async () => {
-    await currentPackage;
-    await machines?.stop();
+describe("the site", () => {
+  beforeEach(async ({ skip }) => {
+    skip(!isDeployed, "there is no site");
+    await resetSite();
   });
 
-  it("the manual's steps and playbook build a site with the last release", async () => {
-    await Promise.all([
-      installController(controller, releasedPackage),
-      sh("client", "apt-get install --no-install-recommends postgresql"),
-      ...all.map((node) => prepareMachine(node, suite)),
+  it("the manual's other commands work", async () => {
+    await runLocally(command(/ mscs show /));
+    const services = await runLocally(command(/^bulkhead status/));
+    expect(services.match(/^\S+\/\S+/gm)?.sort()).toEqual(["data/sql", "web/http"]);
+    await Promise.all(all.map((node) => sh(node, command(/^bulkhead-agent firewall/))));
+    const risks = (await risksFromDoctor()).join("\n");
+    expect(risks).toContain("fencing-unproven");
+    expect(risks).toContain("waits-for-fencing");
+    expect(risks).not.toMatch(/timers-short|not-checked/);
+    expect(await runLocally(`${command(/^bulkhead drill/)} --dry-run`)).toContain("db-2");
+  });
+
+  it("a role prepares a machine, and init makes a website of it", async () => {
+    await setUpWebServer("client");
+    await enrollAsPrinted(controller, "client", "front");
+    await sh("client", "nft --version; ethtool --version");
+    const before = await runLocally("bulkhead export");
+    await runOn(controller, `printf '\\n\\n10.77.0.101\\n\\nyes\\n' | ${command(/^bulkhead init/)}`);
+    expect(await sh(witness, "curl -fsS http://10.77.0.101/whoami")).toBe("client\n");
+    await deploy(() => before);
+    await uninstall("client");
+    expect(unusedCommands()).toEqual([]);
+  });
+
+  it("a server that hangs is restarted by its probe", async () => {
+    const server =
+      "{ type: genericApplication, command: /usr/local/bin/pages -m http.server, probe: { http: { port: 8000, path: / } } }";
+    const group = `      pages: { resources: { server: ${server} } }\n`;
+    await Promise.all(pair.map((node) => sh(node, "ln -sf /usr/bin/python3 /usr/local/bin/pages")));
+    await deploy((yaml) => yaml.replace(/^ {4}groups:\n/m, `$&${group}`));
+    onTestFinished(() => deploy((yaml) => yaml.replace(group, "")));
+    const pages = {
+      kind: "genericApplication",
+      service: "data/pages",
+      program: "pages",
+      disk: "",
+    } as const;
+    const subject = { ...pages, from: await nodeOf(pages), request: "curl -fsS http://127.0.0.1:8000/" };
+    await waitUntilHealthy(subject);
+    await inject(subject, "hung", "recovered");
+    expect((await pairView())?.groups.find(({ name }) => name === "pages")?.resources).toMatchObject([
+      { failCount: 1, lastFailure: expect.stringContaining("its probe fails") },
     ]);
-    expect(await runLocally(command(/^bulkhead server setup-link/))).toContain(
-      `https://${controller}:7700/setup?`,
-    );
-    const [output] = await Promise.all([
-      runPlaybook(pair),
-      ...[...front, witness].map((node) => enrollAsPrinted(controller, node)),
-    ]);
-    expect(output, "a token").not.toContain("bh1.");
-    await Promise.all([waitUntilOnline(all), prepareServers()]);
-    currentPackage = buildPackage();
-    await applyFirstFleet({
-      without: ["intranet"],
-      adapt: (text) => withLabFencing(text).replace("10.77.0.51", address).replace(skipFencing, ""),
-    });
-    await waitForHealthyPair();
-    const primary = await until("a primary", owner);
-    await createDatabase(primary);
-    expect(await asClient("CREATE TABLE orders AS SELECT 7; TABLE orders", address)).toBe("7");
-    await addShop(primary);
-    isDeployed = true;
   });
 
-  describe("the site", () => {
-    beforeEach(async ({ skip }) => {
-      skip(!isDeployed, "there is no site");
-      for (const node of all) await heal(node);
-      if ((await pairView())?.groups.some(({ state }) => state === "offline"))
-        await cli(0, "mscs", "online", "data:sql");
+  it("the witness replaces the fence device without a restart", async () => {
+    const before = await servers();
+    await whileWriting(async () => {
+      await deploy((yaml) => withoutFencing(yaml).replace("type: replicatedPostgresql", `$&${skipFencing}`));
       await protectedPair();
-      await until("both hosts to serve", () => servedBy(front));
-      expect(await commits(`reset ${Date.now()}`)).toBe(true);
-      expect(await sh("client", `curl -fsS http://${vip}/whoami`)).toMatch(/^web-[12]/);
     });
+    expect(await servers()).toEqual(before);
+  });
 
-    it("the package upgrades the controller, and then one agent of each tier", async () => {
-      const [file, { replica }] = await Promise.all([currentPackage, protectedPair()]);
-      await runOn(
-        controller,
-        "cp -a /usr/lib/bulkhead /opt/released; sed s,/usr/lib/bulkhead,/opt/released,g /usr/bin/bulkhead > /opt/released/cli",
-      );
-      await expectNoDisruption(async () => {
-        await installController(controller, file);
-        await waitUntilOnline(all);
-        await protectedPair();
-        expect(await cli(0, "nodes")).toContain("outdated");
-        await cli(0, "nodes", "update", "web-1", replica);
-      });
-    });
+  it("a change of timing keeps the nodes together", async () => {
+    const before = await servers();
+    for (const tokenMs of [10_000, 5_000]) await changeToken(tokenMs);
+    expect(await servers()).toEqual(before);
+  });
 
-    it("the released command line reads the old data, and moves the database between versions", async () => {
-      const released = (line: string) => runOn(controller, `sh /opt/released/cli ${line}`);
-      expect(await released("export")).toBe(await runLocally("cat my-fleet.yaml"));
-      await released("audit export -o audit.ndjson");
-      expect(JSON.parse(await released("--json audit verify audit.ndjson"))).toMatchObject({ ok: true });
-      const { primary, replica } = await protectedPair();
-      await whileWriting(async () => void (await released("mscs move data:sql")));
-      expect(await protectedPair()).toEqual({ primary: replica, replica: primary });
-    });
-
-    it("the other agents are updated without a restart", async () => {
-      await expectNoDisruption(() => cli(0, "nodes", "update"));
-      expect(await cli(0, "nodes")).not.toContain("outdated");
-    });
-
-    it("the manual's other commands work", async () => {
-      await runLocally(command(/ mscs show /));
-      const services = await runLocally(command(/^bulkhead status/));
-      expect(services.match(/^\S+\/\S+/gm)?.sort()).toEqual(["data/sql", "web/http"]);
-      await Promise.all(all.map((node) => sh(node, command(/^bulkhead-agent firewall/))));
-      const risks = (await risksFromDoctor()).join("\n");
-      expect(risks).toContain("fencing-unproven");
-      expect(risks).toContain("waits-for-fencing");
-      expect(risks).not.toMatch(/timers-short|not-checked/);
-      expect(await runLocally(`${command(/^bulkhead drill/)} --dry-run`)).toContain("db-2");
-    });
-
-    it("a role prepares a machine, and init makes a website of it", async () => {
-      await setUpWebServer("client");
-      await enrollAsPrinted(controller, "client", "front");
-      await sh("client", "nft --version; ethtool --version");
-      const before = await runLocally("bulkhead export");
-      await runOn(controller, `printf '\\n\\n10.77.0.101\\n\\nyes\\n' | ${command(/^bulkhead init/)}`);
-      expect(await sh(witness, "curl -fsS http://10.77.0.101/whoami")).toBe("client\n");
-      await deploy(() => before);
-      await uninstall("client");
-      expect(unusedCommands()).toEqual([]);
-    });
-
-    it("a server that hangs is restarted by its probe", async () => {
-      const server =
-        "{ type: genericApplication, command: /usr/local/bin/pages -m http.server, probe: { http: { port: 8000, path: / } } }";
-      const group = `      pages: { resources: { server: ${server} } }\n`;
-      await Promise.all(pair.map((node) => sh(node, "ln -sf /usr/bin/python3 /usr/local/bin/pages")));
-      await deploy((yaml) => yaml.replace(/^ {4}groups:\n/m, `$&${group}`));
-      onTestFinished(() => deploy((yaml) => yaml.replace(group, "")));
-      const pages = {
-        kind: "genericApplication",
-        service: "data/pages",
-        program: "pages",
-        disk: "",
-      } as const;
-      const subject = { ...pages, from: await nodeOf(pages), request: "curl -fsS http://127.0.0.1:8000/" };
-      await waitUntilHealthy(subject);
-      await inject(subject, "hung", "recovered");
-      expect((await pairView())?.groups.find(({ name }) => name === "pages")?.resources).toMatchObject([
-        { failCount: 1, lastFailure: expect.stringContaining("its probe fails") },
-      ]);
-    });
-
-    it("the witness replaces the fence device without a restart", async () => {
-      const before = await servers();
-      await whileWriting(async () => {
-        await deploy((yaml) =>
-          withoutFencing(yaml).replace("type: replicatedPostgresql", `$&${skipFencing}`),
-        );
-        await protectedPair();
-      });
-      expect(await servers()).toEqual(before);
-    });
-
-    it("a change of timing keeps the nodes together", async () => {
-      const before = await servers();
-      for (const tokenMs of [10_000, 5_000]) await changeToken(tokenMs);
-      expect(await servers()).toEqual(before);
-    });
-
-    it("the checks rest, until Pacemaker logs a changed attribute", async () => {
-      const request = "attrd_updater --private --name bulkhead-request-sql.db";
-      for (const node of pair) {
-        await waitForRest();
-        await sh(node, `${request} --update check`);
-        // A rest lasts a minute.
-        await expect
-          .poll(() => sh(node, `${request} --query || :`), { timeout: 20_000 })
-          .not.toContain("check");
-      }
+  it("the checks rest, until Pacemaker logs a changed attribute", async () => {
+    const request = "attrd_updater --private --name bulkhead-request-sql.db";
+    for (const node of pair) {
       await waitForRest();
+      await sh(node, `${request} --update check`);
+      // A rest lasts a minute.
+      await expect
+        .poll(() => sh(node, `${request} --query || :`), { timeout: 20_000 })
+        .not.toContain("check");
+    }
+    await waitForRest();
+  });
+
+  it("the replica takes over after a power loss, with every commit, and resets the newest client", async () => {
+    const { primary, replica } = await protectedPair();
+    await whileWriting(async () => {
+      const query = await startEndlessQuery();
+      await lab({ verb: "kill", node: primary });
+      await expect.poll(owner, patience).toBe(replica);
+      expect(await query.error).toContain("server closed the connection");
     });
+    await heal(primary);
+    expect(await protectedPair()).toEqual({ primary: replica, replica: primary });
+    expect(await keptData(primary), "rejoins without a new copy").toBe("");
+  });
 
-    it("the replica takes over after a power loss, with every commit, and resets the newest client", async () => {
-      const { primary, replica } = await protectedPair();
-      await whileWriting(async () => {
-        const query = await startEndlessQuery();
-        await lab({ verb: "kill", node: primary });
-        await expect.poll(owner, patience).toBe(replica);
-        expect(await query.error).toContain("server closed the connection");
-      });
-      await heal(primary);
-      expect(await protectedPair()).toEqual({ primary: replica, replica: primary });
-      expect(await keptData(primary), "rejoins without a new copy").toBe("");
+  it("an outdated replica stays read-only until the primary is back", () => returnInWrongOrder(pauseNode));
+
+  it("the replica continues with the witness after both nodes have lost power", async () => {
+    await returnOnlyReplica();
+    for (const node of pair)
+      expect(await sh(node, "findmnt -no SOURCE /run/resource-agents")).toBe("bulkhead\n");
+  });
+
+  it("a primary whose WAL disk stalls hands over, with every commit", async () => {
+    const { primary, replica } = await protectedPair();
+    await cli(0, "mscs", "offline", "data:sql", "--yes");
+    await sh(
+      primary,
+      `mount /dev/disk/by-id/bulkhead-lab-sql /mnt && cd ${home}/main && mv pg_wal /mnt && ln -s /mnt/pg_wal`,
+    );
+    await cli(0, "mscs", "online", "data:sql");
+    expect((await protectedPair()).primary).toBe(primary);
+    await waitForRest();
+    await whileWriting(() =>
+      inject({ ...database, kind: "replicatedPostgresql", disk: "/mnt" }, "stalled disk", "recovered"),
+    );
+    expect(await owner()).toBe(replica);
+  });
+
+  it("the same node leaves the pair if Pacemaker hangs on that disk too", () => stallOnlyDisk("/mnt"));
+
+  it("the controller is restored on another machine, which then manages the fleet", async () => {
+    await restoreElsewhere(controller, "client", machines.packageFile);
+    installed.node = "client";
+    await Promise.all(all.map((node) => pointHostName(node, controller, "client")));
+    await waitUntilOnline(all);
+    const { state } = await applyEdited((yaml) =>
+      yaml.replace("affinity: none,", "$& weights: { web-1: 73 },"),
+    );
+    expect(state).toBe("done");
+    expect(await sh("web-1", "bulkhead-agent wlbs params")).toContain("load weight 73");
+    expect(await asClient("TABLE orders", address)).toBe("7");
+  });
+
+  it("one command sets up backups and proves them, and one job restores a point in time", async () => {
+    await whileWriting(async () => {
+      expect(await typed("bulkhead database backup sql --yes")).toContain("was restored and checked");
     });
-
-    it("an outdated replica stays read-only until the primary is back", () => returnInWrongOrder(pauseNode));
-
-    it("the replica continues with the witness after both nodes have lost power", async () => {
-      await returnOnlyReplica();
-      for (const node of pair)
-        expect(await sh(node, "findmnt -no SOURCE /run/resource-agents")).toBe("bulkhead\n");
-    });
-
-    it("the database is restored to a point in time", async () => {
-      await saveSettings();
-      onTestFinished(restoreSettings);
-      await restoreToPointInTime((await protectedPair()).primary);
-    });
-
-    it("a primary whose WAL disk stalls hands over, with every commit", async () => {
-      const { primary, replica } = await protectedPair();
-      await cli(0, "mscs", "offline", "data:sql", "--yes");
-      await sh(
-        primary,
-        `mount /dev/disk/by-id/bulkhead-lab-sql /mnt && cd ${home}/main && mv pg_wal /mnt && ln -s /mnt/pg_wal`,
-      );
-      await cli(0, "mscs", "online", "data:sql");
-      expect((await protectedPair()).primary).toBe(primary);
-      await waitForRest();
-      await whileWriting(() =>
-        inject({ ...database, kind: "replicatedPostgresql", disk: "/mnt" }, "stalled disk", "recovered"),
-      );
-      expect(await owner()).toBe(replica);
-    });
-
-    it("the same node leaves the pair if Pacemaker hangs on that disk too", () => stallOnlyDisk("/mnt"));
-
-    it("the controller is restored on another machine, which then manages the fleet", async () => {
-      await restoreElsewhere(controller, "client", await currentPackage);
-      installed.node = "client";
-      await Promise.all(all.map((node) => pointHostName(node, controller, "client")));
-      await waitUntilOnline(all);
-      const { state } = await applyEdited((yaml) =>
-        yaml.replace("affinity: none,", "$& weights: { web-1: 73 },"),
-      );
-      expect(state).toBe("done");
-      expect(await sh("web-1", "bulkhead-agent wlbs params")).toContain("load weight 73");
-      expect(await asClient("TABLE orders", address)).toBe("7");
-    });
-
-    it("one command sets up backups and proves them, and one job restores a point in time", async () => {
-      await whileWriting(async () => {
-        expect(await typed("bulkhead database backup sql --yes")).toContain("was restored and checked");
-      });
-      const mistake = await makeMistake();
-      await typed(`bulkhead database restore sql --to ${new Date(mistake.at).toISOString()} --yes`);
-      await expectRestored(mistake);
-    });
+    const mistake = await makeMistake();
+    await typed(`bulkhead database restore sql --to ${new Date(mistake.at).toISOString()} --yes`);
+    await expectRestored(mistake);
   });
 });

@@ -2,14 +2,7 @@ import fs from "node:fs";
 import os from "node:os";
 import path from "node:path";
 import { expect, it, onTestFinished } from "vitest";
-import {
-  countsForRelease,
-  fitsInto,
-  type LedgerEntry,
-  readLedger,
-  staleFirst,
-  writeLedger,
-} from "./ledger.ts";
+import { fitsInto, hasPassedOn, type LedgerEntry, readLedger, staleFirst, writeLedger } from "./ledger.ts";
 
 const entry = (result: LedgerEntry["result"], day: number, more = {}): LedgerEntry => ({
   result,
@@ -26,9 +19,10 @@ function temporaryFile() {
   return path.join(directory, "ledger.json");
 }
 
-it("orders failed slices first, then those that never ran on a commit, then the oldest", () => {
+it("orders failed slices first, then those that never ran on a commit, then changed ones, then the oldest", () => {
   const ledger = new Map([
     ["recent", entry("passed", 9)],
+    ["changed", entry("passed", 9)],
     ["old", entry("passed", 1)],
     ["skipped", entry("skipped", 2)],
     ["failed today", entry("failed", 9)],
@@ -36,12 +30,13 @@ it("orders failed slices first, then those that never ran on a commit, then the 
     ["uncommitted", entry("passed", 9, { commit: "aaaa1111-dirty" })],
   ]);
   const slices = [...ledger.keys(), "new", "constructor"].map((name) => ({ name }));
-  expect(staleFirst(ledger, slices).map(({ name }) => name)).toEqual([
+  expect(staleFirst(ledger, slices, new Set(["changed", "failed today"])).map(({ name }) => name)).toEqual([
     "failed earlier",
     "failed today",
     "new",
     "constructor",
     "uncommitted",
+    "changed",
     "old",
     "skipped",
     "recent",
@@ -56,17 +51,14 @@ it("starts a slice if that brings the end closer to the requested time", () => {
   expect(fitsInto(1, entry("failed", 1, { minutes: 1 }))).toBe(false);
 });
 
-it("counts for a release only a pass since the previous one, and for an upgrade only one on the commit itself", () => {
-  const history = { head: "cccc3333ff", sinceRelease: ["cccc3333ff", "bbbb2222ff"] };
-  const counting = (slice: { isUpgrade?: boolean }) =>
-    ["aaaa1111", "bbbb2222", "cccc3333", "cccc3333-dirty"].filter((commit) =>
-      countsForRelease(slice, entry("passed", 1, { commit }), history),
-    );
-  expect(counting({})).toEqual(["bbbb2222", "cccc3333"]);
-  expect(counting({ isUpgrade: true })).toEqual(["cccc3333"]);
+it("counts for a release only a pass on the commit itself", () => {
+  const counting = ["aaaa1111", "cccc3333", "cccc3333-dirty"].filter((commit) =>
+    hasPassedOn("cccc3333", entry("passed", 1, { commit })),
+  );
+  expect(counting).toEqual(["cccc3333"]);
   for (const result of ["failed", "skipped"] as const)
-    expect(countsForRelease({}, entry(result, 1, { commit: "cccc3333" }), history)).toBe(false);
-  expect(countsForRelease({}, undefined, history)).toBe(false);
+    expect(hasPassedOn("cccc3333", entry(result, 1, { commit: "cccc3333" }))).toBe(false);
+  expect(hasPassedOn("cccc3333", undefined)).toBe(false);
 });
 
 it("stores one line for each slice, and forgets a slice that no longer exists", () => {

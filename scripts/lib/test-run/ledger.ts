@@ -44,40 +44,33 @@ export function writeLedger(file: string, ledger: Ledger, names: readonly string
   fs.renameSync(`${file}.new`, file);
 }
 
-/** Failed slices first, then those that never ran on a commit, then the oldest. */
+/** Failed slices first, then those that never ran on a commit, then those whose code has `changed`, then the oldest. */
 export function staleFirst<Slice extends { name: string }>(
   ledger: Ledger,
   slices: readonly Slice[],
+  changed: ReadonlySet<string>,
 ): Slice[] {
   const keyOf = ({ name }: Slice): [number, number] => {
     const entry = ledger.get(name);
     if (entry === undefined) return [1, 0];
-    const rank = entry.result === "failed" ? 0 : entry.commit.endsWith(dirtyMark) ? 1 : 2;
+    const reasons = [entry.result === "failed", entry.commit.endsWith(dirtyMark), changed.has(name), true];
+    const rank = reasons.indexOf(true);
     return [rank, Date.parse(entry.date)];
   };
   return slices.toSorted((a, b) => keyOf(a)[0] - keyOf(b)[0] || keyOf(a)[1] - keyOf(b)[1]);
 }
 
+/** A slice that failed or was skipped may have ended early. */
+export function expectedMinutes(entry: LedgerEntry | undefined): number {
+  return entry?.result === "passed" ? entry.minutes : Math.max(entry?.minutes ?? 0, usualMinutes);
+}
+
 /** Whether the run would end closer to its time with this slice than without it. */
 export function fitsInto(minutesLeft: number, entry: LedgerEntry | undefined): boolean {
-  // A slice that failed or was skipped may have ended early.
-  const expected = entry?.result === "passed" ? entry.minutes : Math.max(entry?.minutes ?? 0, usualMinutes);
-  return minutesLeft >= expected / 2;
+  return minutesLeft >= expectedMinutes(entry) / 2;
 }
 
-export interface History {
-  /** The commit to be released. */
-  head: string;
-  /** Its ancestors after the previous release, and itself. */
-  sinceRelease: readonly string[];
-}
-
-/** An upgrade must have passed on the released commit itself, and any other slice since the previous release. */
-export function countsForRelease(
-  { isUpgrade = false }: { isUpgrade?: boolean },
-  entry: LedgerEntry | undefined,
-  { head, sinceRelease }: History,
-): boolean {
-  const commits = isUpgrade ? [head] : sinceRelease;
-  return entry?.result === "passed" && commits.some((commit) => commit.startsWith(entry.commit));
+/** Whether the slice has passed on exactly this commit. */
+export function hasPassedOn(commit: string, entry: LedgerEntry | undefined): boolean {
+  return entry?.result === "passed" && commit.startsWith(entry.commit);
 }

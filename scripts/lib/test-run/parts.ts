@@ -1,5 +1,5 @@
 /** The parts of the quick check and of CI, in the order in which they run. `slices.ts` has those of `--long`. */
-import { releases } from "../releases.ts";
+import { runExplorations } from "./explorations.ts";
 import type { Part } from "./part.ts";
 import { ansible, integrationPrograms, keepalived, systemBuilder } from "./programs.ts";
 import { runBrowser, runProjects, runSuite } from "./runners.ts";
@@ -46,9 +46,9 @@ export const ciParts: readonly Part[] = [
   },
   {
     name: "exploration",
-    title: "Exhaustive simulations",
+    title: "Exhaustive simulations whose inputs have changed",
     isBesideNext: true,
-    run: (run) => runProjects(run, "exploration", { inBackground: true }),
+    run: runExplorations,
   },
   {
     name: "shared-disk",
@@ -65,8 +65,8 @@ export const ciParts: readonly Part[] = [
     title: "A lab with a replicated pair, on bare Debian 13",
     needs: "back",
     programs: { ...ansible, ...systemBuilder },
-    covers: ["src/bare-debian"],
-    run: replicated,
+    covers: ["src/bare-debian/site.test.ts"],
+    run: (run) => onOwnMachines(run, "bare-debian", { variant: "trixie" }),
   },
 ];
 
@@ -111,9 +111,4 @@ async function sharedDisk(run: TestRun): Promise<void> {
     await runBrowser(run, env, ["--grep=the setup link|@lab"]);
     await runSuite(run, "lab", { env });
   });
-}
-
-async function replicated(run: TestRun): Promise<void> {
-  const env = { BULKHEAD_RELEASE: releases.at(-1)?.commit };
-  await onOwnMachines(run, "bare-debian", { variant: "trixie", env });
 }

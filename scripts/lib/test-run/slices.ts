@@ -18,11 +18,6 @@ import { runBrowser, runProjects, runSuite } from "./runners.ts";
 import { type MachineOptions, onOwnMachines, onProduct, withConsole } from "./systems.ts";
 import type { TestRun } from "./test-run.ts";
 
-export interface Slice extends Part {
-  /** It must pass on the very commit that is released. */
-  isUpgrade?: true;
-}
-
 interface Tests extends MachineOptions {
   /** A folder of `e2e/src`. */
   folder: string;
@@ -218,7 +213,7 @@ async function npmPackage(run: TestRun): Promise<void> {
   else await onOwnMachines(run, "packaged", { sharesData: true, env: { CHROMIUM_PATH: chromium } });
 }
 
-export const slices: readonly Slice[] = [
+export const slices: readonly Part[] = [
   variants("long-unit", "Unit and database tests at full size", { project: "unit", programs: fileSystems }),
   variants("long-simulation", "Simulations and fuzzers at full size", { project: "simulation" }),
   variants("long-exploration", "Exhaustive simulations with every setting", {
@@ -328,16 +323,20 @@ export const slices: readonly Slice[] = [
     programs: { pgbackrest: "pgbackrest" },
   }),
   slice("adoption", "Adoption of a running cluster", { folder: "adoption", pairs: "by-hand" }),
-  ...releases.map(
-    ({ version, commit }): Slice => ({
-      isUpgrade: true,
-      ...slice(`upgrade-${version}`, `An upgrade from ${version}`, {
-        folder: "upgrade",
-        variant: commit,
-        env: { BULKHEAD_RELEASE: commit },
-      }),
+  ...releases.map(({ version, commit }) =>
+    slice(`upgrade-${version}`, `An upgrade from ${version}`, {
+      folder: "upgrade",
+      variant: commit,
+      env: { BULKHEAD_RELEASE: commit },
     }),
   ),
+  slice("upgrade-package", "An upgrade of a site by the package, under load", {
+    folder: "bare-debian",
+    files: ["upgrade.long"],
+    variant: "trixie",
+    env: { BULKHEAD_RELEASE: releases.at(-1)?.commit },
+    programs: { ...ansible, ...systemBuilder },
+  }),
   ...["bookworm", "trixie"].flatMap(onBareSystem),
   ...["trixie", "like-ubuntu", "like-rhel"].map((variant) =>
     slice(`first-site-${variant}`, `Roles and bulkhead init on ${variant}`, {
@@ -413,7 +412,15 @@ export const slices: readonly Slice[] = [
     run: (run) => onProduct(run, { pairs: null }, (env) => runBrowser(run, env, ["first-site.long"])),
   },
   { name: "npm-package", title: "The npm package", needs: "back", covers: ["src/packaged"], run: npmPackage },
-  ...["coverage", "first-fleet", "front", "pair", "replicated", "uploads", "watchdog-drbd"].map(
-    onVirtualMachines,
-  ),
+  ...[
+    "coverage",
+    "first-fleet-database",
+    "first-fleet-front",
+    "first-fleet-intranet",
+    "front",
+    "pair",
+    "replicated",
+    "uploads",
+    "watchdog-drbd",
+  ].map(onVirtualMachines),
 ];

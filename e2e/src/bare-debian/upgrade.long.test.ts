@@ -1,0 +1,83 @@
+/** A site on bare Debian is installed with the last release, and upgraded by the package while clients use it. */
+import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
+import { beforeEach, describe, expect, it } from "vitest";
+import { cli } from "../cli.ts";
+import { all, sh } from "../machines/first-site.ts";
+import { buildPackage, installController, runOn } from "../machines/installed.ts";
+import { extractRelease } from "../machines/released.ts";
+import { runLocally, startRequests, waitUntilOnline } from "../machines/steps.ts";
+import { protectedPair, whileWriting } from "../replicated/pair.ts";
+import { data } from "../system.ts";
+import { buildSite, controller, resetSite, servers, useBareMachines } from "./site.ts";
+
+const { BULKHEAD_RELEASE: release = "" } = process.env;
+
+async function packageRelease(): Promise<string> {
+  const directory = join(data, "released");
+  await extractRelease(release, directory);
+  return buildPackage([join(import.meta.dirname, "../machines/package-program.ts"), directory], false);
+}
+
+async function expectNoDisruption(change: () => Promise<unknown>): Promise<void> {
+  const before = await servers();
+  const visited = await startRequests();
+  const writing = whileWriting(async () => {
+    await change();
+    await waitUntilOnline(all);
+    // A standby's agent would write to Pacemaker after 10 s.
+    await pause(12_000);
+    await protectedPair();
+  });
+  await Promise.allSettled([writing]);
+  const visits = await visited();
+  await writing;
+  expect(visits).toMatch(/^0 of /);
+  expect(await servers()).toEqual(before);
+  await cli(0, "mscs", "drift", "data");
+}
+
+const machines = useBareMachines(packageRelease);
+let isDeployed = false;
+
+it("the manual's steps and playbook build a site with the last release", async () => {
+  await buildSite(machines.packageFile);
+  isDeployed = true;
+});
+
+describe("the site", () => {
+  beforeEach(async ({ skip }) => {
+    skip(!isDeployed, "there is no site");
+    await resetSite();
+  });
+
+  it("the package upgrades the controller, and then one agent of each tier", async () => {
+    const [file, { replica }] = await Promise.all([buildPackage(undefined, false), protectedPair()]);
+    await runOn(
+      controller,
+      "cp -a /usr/lib/bulkhead /opt/released; sed s,/usr/lib/bulkhead,/opt/released,g /usr/bin/bulkhead > /opt/released/cli",
+    );
+    await expectNoDisruption(async () => {
+      await installController(controller, file);
+      await waitUntilOnline(all);
+      await protectedPair();
+      expect(await cli(0, "nodes")).toContain("outdated");
+      await cli(0, "nodes", "update", "web-1", replica);
+    });
+  });
+
+  it("the released command line reads the old data, and moves the database between versions", async () => {
+    const released = (line: string) => runOn(controller, `sh /opt/released/cli ${line}`);
+    expect(await released("export")).toBe(await runLocally("cat my-fleet.yaml"));
+    await released("audit export -o audit.ndjson");
+    expect(JSON.parse(await released("--json audit verify audit.ndjson"))).toMatchObject({ ok: true });
+    const { primary, replica } = await protectedPair();
+    await whileWriting(async () => void (await released("mscs move data:sql")));
+    expect(await protectedPair()).toEqual({ primary: replica, replica: primary });
+  });
+
+  it("the other agents are updated without a restart", async () => {
+    await expectNoDisruption(() => cli(0, "nodes", "update"));
+    expect(await cli(0, "nodes")).not.toContain("outdated");
+  });
+});
