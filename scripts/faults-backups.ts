@@ -24,7 +24,7 @@ async function main(): Promise<number> {
   await setUpPackages();
   const missing = await installPrograms({ pgbackrest: "pgbackrest", pg_createcluster: "postgresql" });
   if (missing.length > 0) throw new Error(`Install these packages first: ${missing.join(" ")}`);
-  return runProgram(["agents/mscs/src/testing/backup-histories/main.ts", seed, restores]);
+  return runProgram(["agents/postgresql/src/testing/backup-histories/main.ts", seed, restores]);
 }
 
 main().then(

@@ -29,10 +29,11 @@ const entryPoints = {
   "wlbs-driver": join(checkout, "agents/wlbs/src/driver/thread-program.ts"),
   mscs: join(checkout, "agents/mscs/src/index.ts"),
   "mscs-policy": join(checkout, "agents/mscs/src/read-policy.ts"),
-  "mscs-databases": join(checkout, "agents/mscs/src/databases/index.ts"),
   "mscs-foreign": join(checkout, "agents/mscs/src/foreign/foreign-program.ts"),
   "mscs-terms": join(checkout, "agents/mscs/src/witness/term-program.ts"),
-  "mscs-backup-task": join(checkout, "agents/mscs/src/backups/task-program.ts"),
+  postgresql: join(checkout, "agents/postgresql/src/index.ts"),
+  // The units of the scheduled backups name this file.
+  "mscs-backup-task": join(checkout, "agents/postgresql/src/tasks/task-program.ts"),
 };
 
 /** The agent needs only counters. All of prom-client (push gateway, `cluster`, OpenTelemetry) costs 5 MB per host. */

@@ -1,6 +1,7 @@
 /** Handles the commands sent to a node of a pair. Result codes are the same as for WLBS commands. */
 
 import { randomUUID } from "node:crypto";
+import { awaitWrites, readBackup } from "@bulkhead/agent-postgresql/pair";
 import { errorText, refusalLine } from "@bulkhead/core/fleet";
 import type { PairOperation } from "@bulkhead/core/mscs";
 import { resolveSecrets } from "@bulkhead/core/secrets";
@@ -12,8 +13,6 @@ import { handleRejoin } from "./drill/rejoin.ts";
 import { fenceWiringOf } from "./drill/wiring.ts";
 import { driftAdoption } from "./foreign/drift-adoption.ts";
 import { handleAgents, handleInspect, type InspectContext } from "./inspector/handlers.ts";
-import { awaitWrites } from "./inspector/postgres/await-writes.ts";
-import { readBackup } from "./inspector/postgres/backup.ts";
 import { testDevice } from "./inspector/test-device.ts";
 import type { Member } from "./member.ts";
 import type { Submission } from "./operations/command-runner.ts";

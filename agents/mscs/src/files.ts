@@ -5,10 +5,9 @@
 
 import { chown, copyFile, mkdir, readdir, rm, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
+import { termKeysFile } from "@bulkhead/core/fleet";
 import { alertDirectory } from "@bulkhead/core/mscs";
 import { readOrNull, thisDistribution, writeIfChanged } from "@bulkhead/runtime";
-
-export const termKeysFile = "/etc/corosync/bulkhead-witness.pem";
 
 /** Absolute paths, which tests override. */
 export interface ClusterPaths {

@@ -5,6 +5,7 @@
  */
 
 import { join } from "node:path";
+import { withPostgresPrograms } from "@bulkhead/agent-postgresql/pair";
 import { errorText } from "@bulkhead/core/fleet";
 import type { MscsPolicy, Readiness } from "@bulkhead/core/mscs";
 import { resolveSecrets } from "@bulkhead/core/secrets";
@@ -17,7 +18,6 @@ import { type ClusterPaths, clusterPaths } from "./files.ts";
 import { refuseAddressConflicts } from "./inspector/address-conflicts.ts";
 import { checkPolicy } from "./inspector/checked-policy.ts";
 import { pairPrograms } from "./inspector/machine.ts";
-import { withPostgresPrograms } from "./inspector/postgres/programs.ts";
 import { checkPairNode } from "./inspector/prerequisites/catalog.ts";
 import { readinessOf } from "./inspector/prerequisites/readiness.ts";
 import { createReadinessWatch } from "./inspector/watch.ts";

@@ -3,12 +3,12 @@
  * read-only.
  */
 
+import { withPostgresPrograms } from "@bulkhead/agent-postgresql/pair";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { resolveSecrets } from "@bulkhead/core/secrets";
 import { type PacemakerRunner, simulate } from "@bulkhead/pacemaker";
 import { type CommandResult, parseWhatIf, type WhatIfArguments } from "@bulkhead/protocol";
 import { execute } from "@bulkhead/runtime";
-import { withPostgresPrograms } from "./inspector/postgres/programs.ts";
 
 /**
  * Returns a `Prediction`. `args` has `event`, `policy` and `state` as JSON, and `from`, which is `live` for

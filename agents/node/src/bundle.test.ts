@@ -66,17 +66,19 @@ const isReport = (source: string) =>
     source,
   );
 const foreign = {
-  "wlbs.mjs": /^(packages\/pacemaker|packages\/core\/src\/mscs|agents\/mscs)\//,
+  "wlbs.mjs": /^(packages\/pacemaker|packages\/core\/src\/mscs|agents\/(mscs|postgresql))\//,
   // The driver must not even contain code that could delay a heartbeat: no metrics, probes or link.
   "wlbs-driver.mjs":
-    /^(packages\/pacemaker|packages\/core\/src\/mscs|agents\/(mscs|node)|agents\/wlbs\/src\/(metrics|probes))\/|\/(prom-client|ws|commander|pino)\//,
+    /^(packages\/pacemaker|packages\/core\/src\/mscs|agents\/(mscs|postgresql|node)|agents\/wlbs\/src\/(metrics|probes))\/|\/(prom-client|ws|commander|pino)\//,
   "mscs.mjs": /^(packages\/nft|packages\/core\/src\/wlbs|agents\/wlbs)\//,
-  "wlbs-policy.mjs": /^(packages\/(nft|pacemaker|core\/src\/mscs)|agents\/(mscs|node))\//,
+  "wlbs-policy.mjs": /^(packages\/(nft|pacemaker|core\/src\/mscs)|agents\/(mscs|postgresql|node))\//,
   "mscs-policy.mjs": /^(packages\/(nft|pacemaker|core\/src\/wlbs)|agents\/(wlbs|node))\//,
-  "mscs-databases.mjs": /^(packages\/nft|packages\/core\/src\/wlbs|agents\/(wlbs|node))\//,
+  // A backup machine needs no pair.
+  "postgresql.mjs": /^(packages\/nft|packages\/core\/src\/wlbs|agents\/(wlbs|mscs|node))\//,
+  "mscs-backup-task.mjs": /^(packages\/nft|packages\/core\/src\/wlbs|agents\/(wlbs|mscs|node))\//,
   "mscs-foreign.mjs": /^(packages\/nft|packages\/core\/src\/wlbs|agents\/(wlbs|node))\//,
   // Only a service module parses its policy.
-  "agent.mjs": /^(packages\/(nft|pacemaker|core\/src\/(wlbs|mscs|plan))|agents\/(wlbs|mscs))\//,
+  "agent.mjs": /^(packages\/(nft|pacemaker|core\/src\/(wlbs|mscs|plan))|agents\/(wlbs|mscs|postgresql))\//,
 };
 
 describe("the bundle", () => {
@@ -92,6 +94,12 @@ describe("the bundle", () => {
     expect(sourcesOf("wlbs-driver.mjs").some((source) => source.startsWith("packages/nft/"))).toBe(true);
     expect(sourcesOf("wlbs.mjs").some((source) => source.includes("/prom-client/"))).toBe(true);
     expect(sourcesOf("mscs.mjs").some((source) => source.startsWith("packages/pacemaker/"))).toBe(true);
+  });
+
+  it("leaves restores, tasks and the checks of plans out of a pair's module", () => {
+    const lazy = /^agents\/postgresql\/src\/(activity|declared|move-in|restores|tasks)\//;
+    expect(sourcesOf("mscs.mjs").filter((source) => lazy.test(source))).toEqual([]);
+    expect(sourcesOf("postgresql.mjs").some((source) => lazy.test(source))).toBe(true);
   });
 
   it("includes only the parts of prom-client that it uses", () => {

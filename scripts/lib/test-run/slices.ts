@@ -150,10 +150,14 @@ const integrationSlices = [
   {
     name: "backup-histories",
     title: "200 restores in random histories",
-    files: /\/backups\/histories\.lab\./,
+    files: /\/restores\/histories\.lab\./,
   },
   { name: "long-packets", title: "Packets at full size", files: /^(agents\/wlbs|packages\/nft)\// },
-  { name: "long-resource-agents", title: "Long tests of resource agents", files: /^agents\/mscs\// },
+  {
+    name: "long-resource-agents",
+    title: "Long tests of resource agents",
+    files: /^agents\/(mscs|postgresql)\//,
+  },
   { name: "long-integration", title: "Long tests of controllers, the lab and the package", files: /^/ },
 ].map(({ name, title, programs, args = [] }, index, all) =>
   variants(name, title, {

@@ -1,5 +1,5 @@
 # At rest, the node's agent observes the server and the witness, and the check only reads its confirmation
-# (docs/internals/decisions/0025). The other side of these files is src/inspector/postgres/rest-watcher.ts.
+# (docs/internals/decisions/0025). The other side of these files is rest-watcher.ts in agents/postgresql.
 # State files: checked expected
 
 confirmation=${HA_RSCTMP%/*}/bulkhead/unchanged-$instance

@@ -2,10 +2,11 @@
  * Keeps this node's readiness current, so that a standby which has lost a package or a user is noticed before
  * it is needed.
  */
+
+import { createPostgresWatch } from "@bulkhead/agent-postgresql/pair";
 import { errorText } from "@bulkhead/core/fleet";
 import type { MscsPolicy, MscsStatus, Readiness } from "@bulkhead/core/mscs";
 import type { ModuleContext } from "@bulkhead/runtime";
-import { createPostgresWatch } from "./postgres/watch.ts";
 
 const periodMs = 30_000;
 

@@ -5,6 +5,7 @@
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { appendFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { joinScript } from "../join-script.ts";
 import { shellProgram } from "./ocf-agent.ts";
 
@@ -12,7 +13,7 @@ const versions = "/usr/lib/postgresql";
 const [version] = existsSync(versions) ? readdirSync(versions) : [];
 /** The variable names the programs of another version. */
 const programs = process.env["BULKHEAD_TEST_POSTGRES"] ?? `${versions}/${version}/bin`;
-const watcher = join(import.meta.dirname, "rest-watcher-program.ts");
+const watcher = fileURLToPath(import.meta.resolve("@bulkhead/agent-postgresql/testing/rest-watcher-program"));
 
 export const canRunNodes: boolean =
   process.getuid?.() === 0 && version !== undefined && existsSync("/etc/corosync");

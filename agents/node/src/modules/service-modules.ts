@@ -70,10 +70,7 @@ export function loaders(mainUrl: string): Loaders {
     foreign,
     readPolicy: policyReader(mainUrl),
     async loadDatabases() {
-      const file = fileOf(mainUrl, {
-        source: "../../mscs/src/databases/index.ts",
-        bundled: "./mscs-databases.mjs",
-      });
+      const file = fileOf(mainUrl, { source: "../../postgresql/src/index.ts", bundled: "./postgresql.mjs" });
       return ((await import(file.href)) as { createDatabases: CreateDatabases }).createDatabases;
     },
     async loadModule(service) {

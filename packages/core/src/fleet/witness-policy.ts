@@ -14,5 +14,8 @@ export function pairsWithTerms(witness: WitnessPolicy): string[] {
 /** Where a witness serves terms. Corosync's qnetd has the port before it. */
 export const termPort = 5404;
 
+/** The certificates with which a node and its witness authenticate each other there. */
+export const termKeysFile = "/etc/corosync/bulkhead-witness.pem";
+
 /** Where the machines of a backup repository run pgBackRest's server. An admin's own server may have its usual port, 8432. */
 export const backupPort = 5405;

@@ -2,6 +2,7 @@
  * Collects the facts about this machine that a pair's validation needs (`mscs.inspect`). Core evaluates them.
  */
 
+import { withPostgresPrograms } from "@bulkhead/agent-postgresql/pair";
 import {
   compileCib,
   type MscsPolicy,
@@ -22,7 +23,6 @@ import {
   systemFacts,
   versionOf,
 } from "../machine.ts";
-import { withPostgresPrograms } from "../postgres/programs.ts";
 import { readinessOf } from "../prerequisites/readiness.ts";
 import {
   addressFacts,

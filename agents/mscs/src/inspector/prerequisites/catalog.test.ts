@@ -1,11 +1,11 @@
 /** Each missing prerequisite is reported with its fix. */
 
+import { withPostgresPrograms } from "@bulkhead/agent-postgresql/pair";
 import { distributionOf } from "@bulkhead/core/fleet";
 import { sampleCommon, sampleGroup, samplePair } from "@bulkhead/core/mscs/testing/sample";
 import { missingPrograms } from "@bulkhead/runtime";
 import { expect, it } from "vitest";
 import { policy } from "../../testing/harness.ts";
-import { withPostgresPrograms } from "../postgres/programs.ts";
 import { checkPairNode } from "./catalog.ts";
 import { missingHelperPrograms } from "./helper-programs.ts";
 import { missingPromotion } from "./promotion.ts";

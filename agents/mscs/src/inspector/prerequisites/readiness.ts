@@ -1,5 +1,6 @@
 /** Checks whether this node can start the groups of a policy and fence its peer. Read-only. */
 
+import { withPostgresPrograms } from "@bulkhead/agent-postgresql/pair";
 import { forAllDistributions, installCommand } from "@bulkhead/core/fleet";
 import {
   fenceDevicesOf,
@@ -15,7 +16,6 @@ import {
 import { type Execute, execute } from "@bulkhead/runtime";
 import { isSoftdog } from "../../watchdog/device.ts";
 import { firstOutputLine, thisMachine, versionOf } from "../machine.ts";
-import { withPostgresPrograms } from "../postgres/programs.ts";
 import { missingPrerequisites } from "./catalog.ts";
 import { type Prerequisites, prerequisitesOf } from "./resource-needs.ts";
 import { type Survey, survey } from "./survey.ts";

@@ -1,0 +1,91 @@
+/** Takes a backup, on request or for a timer, and records whether it has failed. */
+
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { errorText, escapeControls, type Repository } from "@bulkhead/core/fleet";
+import { type Execute, type Execution, replaceFile } from "@bulkhead/runtime";
+import { asPostgres } from "../server/access.ts";
+import type { BackupPlace, Progress } from "../tasks/task-records.ts";
+import type { Host } from "./context.ts";
+import { asOwner, backupConfigFile, outputOf, pgBackRestOptions, type Stanza, untimed } from "./programs.ts";
+import { readStanza } from "./repository.ts";
+import { NoRoomError, whileRoom } from "./room.ts";
+
+/** Exit codes of pgBackRest. */
+const [otherDatabase, locked, otherTimeline] = [28, 50, 58];
+const lockRetryMs = 5_000;
+const lockWaitMs = 12 * 3_600_000;
+
+interface Backup extends BackupPlace {
+  type: "full" | "diff";
+  adopts: boolean;
+}
+
+export type ScheduledBackup = Omit<Backup, "adopts"> & Omit<Stanza, "run">;
+
+export const resultsDirectory = ({ stateDir }: Host): string => join(stateDir, "backup-results");
+
+export function backupPlaceOf(host: Host, { stanza, s3, directory }: Repository): BackupPlace {
+  return { repository: s3 ? null : directory, resultFile: join(resultsDirectory(host), stanza) };
+}
+
+export async function backUp(stanza: Stanza, backup: Backup, report: Progress): Promise<string> {
+  const record = (error: string): Promise<void> =>
+    replaceFile(backup.resultFile, escapeControls(error), { mode: 0o600, isDurable: true });
+  await takeBackup(stanza, backup, report).catch(async (error: unknown) => {
+    await record(errorText(error)).catch(() => {});
+    throw error;
+  });
+  await record("");
+  return `Took the backup ${(await readStanza(stanza)).at(-1)?.backups.at(-1)?.label}.`;
+}
+
+async function takeBackup(
+  stanza: Stanza,
+  { type, adopts, repository }: Backup,
+  report: Progress,
+): Promise<void> {
+  const deadline = performance.now() + lockWaitMs;
+  const options = pgBackRestOptions(stanza, backupConfigFile(stanza.paths));
+
+  async function attempt(command: string[], run = stanza.run): Promise<Execution> {
+    for (;;) {
+      const result = await asPostgres(run)("pgbackrest", [...options, ...command], untimed);
+      if (result.code !== locked || performance.now() > deadline) return result;
+      await report("Waiting for a running backup.");
+      await sleep(lockRetryMs);
+    }
+  }
+  const pgBackRest = async (command: string[]): Promise<string> =>
+    outputOf("pgBackRest", await attempt(command));
+
+  await report(`Taking a ${type === "full" ? "full" : "differential"} backup.`);
+  const created = await attempt(["stanza-create"]);
+  if (created.code !== otherDatabase) outputOf("pgBackRest", created);
+  else if (adopts) await pgBackRest(["stanza-upgrade"]);
+  else
+    outputOf(
+      `The stanza ${stanza.stanza} may hold the backups of another database. Restore them, or set a new backup.stanza for this database. pgBackRest`,
+      created,
+    );
+  // pgBackRest expires only after a backup has succeeded, so a full disk would stay full.
+  await pgBackRest(["expire"]);
+  async function copy(run: Execute): Promise<void> {
+    const command = [`--type=${type}`, "backup"];
+    const result = await attempt(command, run);
+    // After a promotion, the control file has the former timeline until a checkpoint. pgBackRest reads it before the one that it forces.
+    outputOf("pgBackRest", result.code === otherTimeline ? await attempt(command, run) : result);
+  }
+  if (repository === null) return copy(stanza.run);
+  try {
+    await whileRoom(stanza.run, repository, copy);
+  } catch (error) {
+    const backups = join(repository, "backup", stanza.stanza);
+    if (error instanceof NoRoomError)
+      await asOwner(stanza.run, ["sh", "-c", removeUnfinished, "sh", backups]);
+    throw error;
+  }
+}
+
+/** pgBackRest would keep it to resume it, and the WAL would have no room until then. It writes the manifest last. */
+const removeUnfinished = `for backup in "$1"/[0-9]*-[0-9]*[FD]; do [ -e "$backup/backup.manifest" ] || rm -rf -- "$backup"; done`;

@@ -1,0 +1,131 @@
+/** Applies the declarations of a node's databases, and dispatches the requests of `node.database`. */
+import { errorText } from "@bulkhead/core/fleet";
+import type { DatabaseRequest, MscsPolicy } from "@bulkhead/core/mscs";
+import { resolveSecrets } from "@bulkhead/core/secrets";
+import { parseDatabaseRequest } from "@bulkhead/protocol";
+import { type AppliedPolicy, createSerialQueue, type DatabaseModule } from "@bulkhead/runtime";
+import { readServerLog } from "./activity/server-log.ts";
+import { readSessionState } from "./activity/session-state.ts";
+import { StatusReader } from "./activity/status.ts";
+import type { BackupRequest } from "./backup-requests.ts";
+import { removeUnusedPasswords, writeDeclaredFiles } from "./declared/files.ts";
+import { Requests } from "./declared/requests.ts";
+import { checkOwnCopy } from "./move-in/check-copy.ts";
+import { readSourceFacts } from "./move-in/source-facts.ts";
+import { SourceWatch } from "./move-in/source-watch.ts";
+import { checkForCopying, checkPlanned } from "./plan-check.ts";
+import { createUser } from "./server/create-user.ts";
+import {
+  findTarget,
+  type Machine,
+  pairOf,
+  requireTarget,
+  type Target,
+  targetsOf,
+} from "./server/database.ts";
+
+type CheckRequest = Extract<DatabaseRequest, { ask: "check" }>;
+
+interface Backups {
+  apply(applied: AppliedPolicy): Promise<void>;
+  answer(applied: AppliedPolicy, request: BackupRequest): Promise<unknown>;
+}
+
+const resolvedPair = ({ policy, secrets }: AppliedPolicy): MscsPolicy | null =>
+  resolveSecrets(pairOf(policy), secrets.named ?? {});
+
+export function createDatabaseModule(machine: Machine, backups: Backups): DatabaseModule {
+  const requests = new Requests(machine);
+  const watch = new SourceWatch(machine);
+  const readers = new Map<string, StatusReader>();
+  /** Each check starts a server, so only one runs at a time. */
+  const checks = createSerialQueue();
+
+  function readerOf(target: Target | undefined): StatusReader {
+    const reader = (target && readers.get(target.id)) ?? new StatusReader();
+    if (target) readers.set(target.id, reader);
+    return reader;
+  }
+
+  async function check(
+    current: AppliedPolicy,
+    request: CheckRequest,
+    sent: string | undefined,
+  ): Promise<unknown> {
+    const planned = findTarget(request.policy, request);
+    if (planned === undefined)
+      throw new Error(`The plan has no database ${request.group}/${request.resource}.`);
+    const applied = findTarget(pairOf(current.policy), request);
+    const password = sent ?? null;
+    const reader = readerOf(applied);
+    return {
+      findings: await checks.run(() => checkPlanned(machine, { planned, applied, password, reader })),
+    };
+  }
+
+  async function dispatch(
+    applied: AppliedPolicy,
+    request: DatabaseRequest,
+    password?: string,
+  ): Promise<unknown> {
+    const targetOf = (names: { group: string; resource: string }): Target =>
+      requireTarget(machine.node, resolvedPair(applied), names);
+    switch (request.ask) {
+      case "status": {
+        const target = targetOf(request);
+        return readerOf(target).read(machine, target);
+      }
+      case "check":
+        return check(applied, request, password);
+      case "compare": {
+        // The declared settings keep their references to secrets, as in a plan.
+        const target = requireTarget(machine.node, pairOf(applied.policy), request);
+        if (request.before === "cutover") return checkOwnCopy(machine, target, watch);
+        const { follow } = targetOf(request).resource;
+        if (!follow) throw new Error(`${target.group.name} follows no source.`);
+        const findings = await checks.run(() => checkForCopying(machine, target, follow));
+        return { findings, settings: {}, clients: null };
+      }
+      case "restartReplica":
+        return requests.restartReplica(targetOf(request)).then(() => ({}));
+      case "cutOver":
+        return requests.cutOver(targetOf(request)).then(() => ({}));
+      case "sessionState":
+        return readSessionState(machine, targetOf(request));
+      case "source":
+        return readSourceFacts(machine, targetOf(request));
+      case "create":
+        if (!password) throw new Error("The request has no password.");
+        return createUser(machine, targetOf(request), { ...request, password });
+      default:
+        return backups.answer(applied, request);
+    }
+  }
+
+  return {
+    async apply(applied) {
+      const targets = targetsOf(resolvedPair(applied));
+      // `archive_command` must find pgBackRest and its settings.
+      await backups.apply(applied);
+      await removeUnusedPasswords(machine, targets);
+      for (const target of targets)
+        if (await writeDeclaredFiles(machine, target)) await requests.announceFiles(target);
+      await watch.watch(targets);
+    },
+
+    async answer(applied, args) {
+      const request = parseDatabaseRequest(args["request"] ?? "");
+      if (!request.ok) return { code: "bad-params", message: request.problem };
+      try {
+        return { code: "ok", message: "", data: await dispatch(applied, request.value, args["password"]) };
+      } catch (error) {
+        return { code: "failed", message: errorText(error) };
+      }
+    },
+
+    async readLog(policy, names, query) {
+      const pair = pairOf(policy);
+      return pair === null ? [] : readServerLog(machine, { ...names, policy: pair }, query);
+    },
+  };
+}

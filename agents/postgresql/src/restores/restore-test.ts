@@ -1,0 +1,159 @@
+/** Proves a backup: restores it, replays the archive to the primary's mark, and reads every page. */
+import { join } from "node:path";
+import { errorText } from "@bulkhead/core/fleet";
+import {
+  leadsTo,
+  lineageOf,
+  type Mark,
+  positionOf,
+  type StoredBackup,
+  timelineOf,
+} from "@bulkhead/core/mscs";
+import { positionOfMark } from "../backups/mark.ts";
+import { asOwner, emptyDirectory, type Stanza } from "../backups/programs.ts";
+import { readStanza } from "../backups/repository.ts";
+import { checkRoom, whileRoom } from "../backups/room.ts";
+import { findServer } from "../backups/software.ts";
+import { asPostgres } from "../server/access.ts";
+import type { Progress } from "../tasks/task-records.ts";
+import { type Copy, promoteAt, provideHistory, type Query, restoreFiles, roomForPrepared } from "./replay.ts";
+
+/** A scheduled backup can finish after the mark was written. */
+function isAfter({ position, lastSegment }: StoredBackup, mark: Mark): boolean {
+  const marked = positionOfMark(mark);
+  if (position === null || marked === null || timelineOf(lastSegment) !== mark.timeline) return false;
+  return positionOf(position) > positionOf(marked);
+}
+
+async function backupToTest(stanza: Stanza, mark: Mark): Promise<StoredBackup> {
+  const { systemId, backups = [] } = (await readStanza(stanza)).at(-1) ?? {};
+  if (systemId !== mark.systemId)
+    throw new Error(
+      `The backups are of another database: their system identifier is ${systemId}, and the primary's is ${mark.systemId}. Restore them, or set a new backup.stanza for this database.`,
+    );
+  if (backups.length === 0) throw new Error("This database has no backup yet. Take one first.");
+  const backup = backups.findLast((one) => !isAfter(one, mark));
+  if (backup === undefined) throw new Error("The first backup finished during the test. Run the test again.");
+  if (!leadsTo(backup, lineageOf({ id: mark.timeline, history: mark.history })))
+    throw new Error(
+      `The latest backup, ${backup.label}, is from a timeline that the database has left, as it does in a restore. Take a new backup.`,
+    );
+  return backup;
+}
+
+export async function testRestore(
+  stanza: Stanza & { directory: string },
+  mark: Mark,
+  report: Progress,
+): Promise<string> {
+  const programs = await findServer(stanza.run, mark.major);
+  if (programs === null) throw new Error(`PostgreSQL ${mark.major} is not installed on the backup machine.`);
+  const backup = await backupToTest(stanza, mark);
+  const { run, directory } = stanza;
+  await emptyDirectory(run, directory);
+  await checkRoom(directory, backup.bytes);
+  const copy: Copy = { ...stanza, programs, major: Number(mark.major) };
+  try {
+    const pages = await whileRoom(run, directory, (guarded) =>
+      checkBackup({ ...copy, run: guarded }, { backup, mark }, report),
+    );
+    return `Restored the backup ${backup.label}, replayed its WAL to the primary's position, and checked ${pages} pages.`;
+  } finally {
+    await emptyDirectory(run, directory);
+  }
+}
+
+/** Resolves with the number of pages. */
+async function checkBackup(
+  copy: Copy,
+  { backup, mark }: { backup: StoredBackup; mark: Mark },
+  report: Progress,
+): Promise<number> {
+  await report(`Restoring the backup ${backup.label}.`);
+  await restoreFiles(copy, backup);
+  await provideHistory(copy, { id: mark.timeline, history: mark.history });
+  const environment = await provideLocales(copy, mark.locales);
+  await report("Replaying the WAL.");
+  const settings = {
+    ...roomForPrepared,
+    archive_mode: "off",
+    fsync: "off",
+    recovery_target_name: mark.point,
+    recovery_target_timeline: `${mark.timeline}`,
+  };
+  const state = { isReplayed: false };
+  return promoteAt({ ...copy, environment }, settings, async (query) => {
+    state.isReplayed = true;
+    await report("Checking the pages.");
+    return checkDatabases(query, copy.major);
+  }).catch((error: unknown) => {
+    if (state.isReplayed) throw error;
+    const cause = mark.isArchived
+      ? "A WAL segment may be missing or damaged. Take a new backup."
+      : "The primary has not archived its latest WAL. Check the server's log.";
+    throw new Error(
+      `The WAL doesn't lead from the backup ${backup.label} to the primary's position. ${cause} ${errorText(error)}`,
+    );
+  });
+}
+
+/** A database refuses connections without its locale. Resolves with the environment in which the server finds all of them. */
+async function provideLocales({ run, directory }: Copy, locales: readonly string[]): Promise<string[]> {
+  const named = locales.filter((name) => !/^(C|POSIX|C\.utf-?8)$/i.test(name));
+  const normalized = (name: string): string => name.toLowerCase().replaceAll("-", "");
+  const present = (await asOwner(run, ["locale", "-a"])).split("\n").map(normalized);
+  if (named.every((name) => present.includes(normalized(name)))) return [];
+  const path = join(directory, "locales");
+  await asOwner(run, ["mkdir", path]);
+  // With LOCPATH, glibc ignores the system's archive of locales. So those that it has are built too.
+  for (const name of named) {
+    const [, language, charset, modifier = ""] = /^(\w+)(?:\.([\w-]+))?(@\w+)?$/.exec(name) ?? [];
+    const charmap = (charset ?? (modifier === "@euro" ? "ISO-8859-15" : "ISO-8859-1"))
+      .toUpperCase()
+      .replace(/^(UTF|EUC)(?!-)/, "$1-")
+      .replace(/^ISO-?8859-?/, "ISO-8859-");
+    const args = ["-i", `${language}${modifier}`, "-f", charmap, join(path, name)];
+    const built =
+      language === undefined ? null : await asPostgres(run)("localedef", args, { timeoutMs: 300_000 });
+    if (built?.code !== 0)
+      throw new Error(
+        `The database needs the locale ${name}, which the backup machine lacks and cannot build. Install it there.`,
+      );
+  }
+  return [`LOCPATH=${path}:/usr/lib/locale`];
+}
+
+/**
+ * Temporary functions work whether and wherever the database has these extensions. Reading a page verifies its header and checksum. An
+ * extension's own access method is skipped, because the backup machine may lack its library.
+ */
+const readPages = `SELECT format('ROLLBACK PREPARED %L', gid) FROM pg_prepared_xacts WHERE database = current_database() \\gexec
+CREATE FUNCTION pg_temp.prewarm(regclass, text, text, int8, int8) RETURNS int8 AS '$libdir/pg_prewarm', 'pg_prewarm' LANGUAGE c;
+CREATE TEMPORARY VIEW stored AS SELECT oid, relkind FROM pg_class
+  WHERE relkind IN ('r', 'm', 't', 'i', 'S') AND relpersistence = 'p' AND relam < 16384;
+SELECT sum(pg_temp.prewarm(oid, 'buffer', 'main', NULL, NULL)) FROM stored;
+`;
+
+const verifyRows = `CREATE FUNCTION pg_temp.verify(regclass, bool, bool, text, int8, int8, OUT block int8, OUT item int4, OUT attribute int4, OUT msg text)
+  RETURNS SETOF record AS '$libdir/amcheck', 'verify_heapam' LANGUAGE c;
+SELECT format('%s, block %s: %s', oid::regclass, block, msg)
+  FROM (SELECT oid FROM stored WHERE relkind IN ('r', 'm', 't') OFFSET 0) tables, pg_temp.verify(oid, true, false, 'none', NULL, NULL) LIMIT 1;
+`;
+
+/** Resolves with the number of pages. */
+async function checkDatabases(query: Query, major: number): Promise<number> {
+  const list = "SELECT json_agg(datname) FROM pg_database WHERE datallowconn AND datconnlimit <> -2;";
+  let total = 0;
+  for (const database of JSON.parse(await query("postgres", list)) as string[]) {
+    const output = await query(database, readPages + (major >= 14 ? verifyRows : "")).catch(
+      (error: unknown) => {
+        throw new Error(`The restored database ${database} cannot be read completely. ${errorText(error)}`);
+      },
+    );
+    const [pages, ...damage] = output.split("\n");
+    if (damage.length > 0)
+      throw new Error(`The restored database ${database} is damaged in ${damage.join(" ")}`);
+    total += Number(pages);
+  }
+  return total;
+}

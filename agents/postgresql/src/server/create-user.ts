@@ -1,0 +1,82 @@
+/** Creates an application's user and database, or the user with which another pair follows this one. */
+
+import { createHmac, hash, pbkdf2Sync, randomBytes } from "node:crypto";
+import type { Execution } from "@bulkhead/runtime";
+import { type Machine, runningLayout, type Target } from "./database.ts";
+import { errorOf, identifier, literal, queryLocally, runLocally, runRemotely } from "./sql.ts";
+
+export interface NewUser {
+  name: string;
+  password: string;
+  isForReplication: boolean;
+}
+
+const iterations = 4096;
+
+/** A failed statement would be logged, and the log would have the password's hash. */
+const options = [
+  "statement_timeout=20s",
+  "lock_timeout=5s",
+  "default_transaction_read_only=off",
+  "log_min_error_statement=panic",
+  "log_min_duration_sample=-1",
+  "log_transaction_sample_rate=0",
+];
+
+/** The server gets only this hash (RFC 5803). */
+function scramVerifier(password: string): string {
+  const salt = randomBytes(16);
+  const salted = pbkdf2Sync(password.normalize("NFKC"), salt, iterations, 32, "sha256");
+  const key = (name: string): Buffer => createHmac("sha256", salted).update(name).digest();
+  const keys = `${hash("sha256", key("Client Key"), "base64")}:${key("Server Key").toString("base64")}`;
+  return `SCRAM-SHA-256$${iterations}:${salt.toString("base64")}$${keys}`;
+}
+
+/** It never changes an existing user, because the caller would learn that user's new password. */
+export async function createUser(
+  machine: Machine,
+  target: Target,
+  { name, password, isForReplication }: NewUser,
+): Promise<{ loginError: string | null }> {
+  if (name.length > 63)
+    throw new Error("PostgreSQL's names have at most 63 characters. Choose a shorter one.");
+  if (/^(pg_|bulkhead_replication$)/.test(name))
+    throw new Error(`The name ${name} is reserved. Choose another one.`);
+  const layout = await runningLayout(machine, target);
+  const found = await queryLocally<Record<"isPrimary" | "hasUser" | "hasDatabase", boolean>>(
+    machine.run,
+    layout,
+    `WITH wanted AS (SELECT ${literal(name)}::name AS name)
+    SELECT json_build_object('isPrimary', NOT pg_is_in_recovery(),
+      'hasUser', EXISTS (SELECT FROM pg_roles, wanted WHERE rolname = name),
+      'hasDatabase', EXISTS (SELECT FROM pg_database, wanted WHERE datname = name))`,
+  );
+  if (!found.isPrimary) throw new Error(`${machine.node} does not have the primary, so nothing was created.`);
+  if (found.hasUser || (found.hasDatabase && !isForReplication))
+    throw new Error(
+      `The ${found.hasUser ? "user" : "database"} ${name} already exists. Choose another name.`,
+    );
+  const run = (sql: string): Promise<Execution> =>
+    runLocally(machine.run, layout, { sql, options, timeoutMs: 25_000 });
+  const user = identifier(name);
+  const rights = isForReplication ? "LOGIN REPLICATION IN ROLE pg_monitor" : "LOGIN";
+  const role = await run(`CREATE ROLE ${user} ${rights} PASSWORD ${literal(scramVerifier(password))}`);
+  if (role.code !== 0) throw new Error(`Cannot create the user ${name}: ${errorOf(role)}.`);
+  const database = isForReplication ? null : await run(`CREATE DATABASE ${user} OWNER ${user}`);
+  if (database !== null && database.code !== 0) {
+    // Otherwise the next attempt would find the name taken.
+    await run(`DROP ROLE ${user}`);
+    throw new Error(`Cannot create the database ${name}: ${errorOf(database)}.`);
+  }
+  const [host = "localhost"] = target.group.resources.flatMap((one) =>
+    one.type === "ipAddress" ? one.address : [],
+  );
+  const base = { host, port: layout.port, user: name, dbname: isForReplication ? "postgres" : name };
+  const logins = [{ connection: base, sql: "SELECT 1" }];
+  const replication = { connection: { ...base, replication: "true" }, sql: "IDENTIFY_SYSTEM" };
+  for (const { connection, sql } of isForReplication ? [...logins, replication] : logins) {
+    const login = await runRemotely(machine.run, { programs: layout.programs, connection, password }, sql);
+    if (login.code !== 0) return { loginError: errorOf(login) };
+  }
+  return { loginError: null };
+}
