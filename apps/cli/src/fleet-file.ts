@@ -1,16 +1,11 @@
 /** Reads the fleet file for `plan -f` and `apply -f` from disk or standard input. */
 import fs from "node:fs";
-import { fleetFileBytesMax, howToFix, readFleetFile } from "@bulkhead/core/fleet";
+import { decodeFleetFile, fleetFileBytesMax } from "@bulkhead/core/fleet";
 import { errorCode, Failure } from "./failure.ts";
 
 /** `-` is standard input. */
 export async function fleetFileText(file: string): Promise<string> {
-  const { text, fault } = readFleetFile(await readBytes(file, fleetFileBytesMax));
-  if (fault === null) return text;
-  const { line, column, message, cure } = fault;
-  throw new Failure(
-    `${displayName(file)}, line ${line}, column ${column}: ${message}\n  ${howToFix} ${cure}`,
-  );
+  return decodeFleetFile(await readBytes(file, fleetFileBytesMax), displayName(file));
 }
 
 /** Stops reading at the size limit, so endless input cannot hang the command. */

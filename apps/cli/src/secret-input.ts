@@ -1,13 +1,14 @@
 /** Reads a secret from a prompt or standard input, because arguments end up in the shell's history. */
 
-import { text } from "node:stream/consumers";
+import { buffer } from "node:stream/consumers";
+import { decodeText } from "@bulkhead/core/fleet";
 import { limitedStdin } from "@bulkhead/runtime/user-input";
 import { Failure } from "./failure.ts";
 import { promptFor } from "./prompt.ts";
 
 /** A byte-order mark and the final line break are not part of the value. */
 export async function pipedSecret(): Promise<string> {
-  return (await text(limitedStdin())).replace(/^\ufeff|\r?\n$/g, "");
+  return decodeText(await buffer(limitedStdin()), "standard input").replace(/\r?\n$/, "");
 }
 
 /** Asks only once, so it is for a secret that another system verifies. */

@@ -1,5 +1,6 @@
 /** How every command reads what a user gives it: files and standard input up to a limit, and the values of options. */
 import { closeSync, openSync, readSync } from "node:fs";
+import { decodeText } from "@bulkhead/core/fleet";
 
 /** Far above any token, password, certificate or settings file. */
 const inputBytesMax = 1024 * 1024;
@@ -7,7 +8,7 @@ const inputBytesMax = 1024 * 1024;
 const tooLarge = (name: string): Error =>
   Object.assign(new Error(`Cannot read ${name}: it is larger than 1 MB.`), { code: "larger than 1 MB" });
 
-/** Reads a file, or an open descriptor, as UTF-8. Throws once it is larger than 1 MB, so endless input cannot hang a command. */
+/** Reads a file, or an open descriptor, as text. Throws once it is larger than 1 MB, so endless input cannot hang a command. */
 export function readLimited(
   file: string | number,
   name = file === 0 ? "standard input" : String(file),
@@ -17,7 +18,7 @@ export function readLimited(
     const bytes = Buffer.alloc(inputBytesMax + 1);
     for (let length = 0; length < bytes.length; ) {
       const read = readSync(descriptor, bytes, length, bytes.length - length, null);
-      if (read === 0) return bytes.toString("utf8", 0, length);
+      if (read === 0) return decodeText(bytes.subarray(0, length), name);
       length += read;
     }
     throw tooLarge(name);

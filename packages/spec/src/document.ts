@@ -1,9 +1,9 @@
 /** Parses a fleet file into a plain YAML document, within the limits listed in `docs/reference/fleet-file.md`. */
-import { findTextError } from "@bulkhead/core/fleet";
 import { type Document, isMap, isNode, isPair, isScalar, LineCounter, parseDocument, visit } from "yaml";
 import { expandAliases } from "./aliases.ts";
 import { checkLimits, longCollection, tooLong } from "./limits.ts";
 import { type ErrorText, lookalikeAtEnds, trimLookalikes } from "./lookalike-characters.ts";
+import { findLostCharacter } from "./lost-characters.ts";
 import { joinPortLists } from "./port-list.ts";
 import { positionOf } from "./positions.ts";
 import { isParameter, preserveStrings } from "./preserve-strings.ts";
@@ -31,10 +31,10 @@ export function readDocument(given: string, deployedLines: ReadonlySet<string> =
     ...words,
   });
   const rows = deployedLines.size > 0 ? text.split(/\r?\n/) : [];
-  const anyFault = findTextError(text);
+  const anyFault = findLostCharacter(text);
   const newText = (): string =>
     rows.map((row) => (deployedLines.has(row) ? " ".repeat(row.length) : row)).join("\n");
-  const fault = anyFault !== null && rows.length > 0 ? findTextError(newText()) : anyFault;
+  const fault = anyFault !== null && rows.length > 0 ? findLostCharacter(newText()) : anyFault;
   const limit = fault === null ? checkLimits(text) : null;
   // Duplicate keys are checked below, because the library's check is quadratic.
   const options = { lineCounter: lines, uniqueKeys: false, prettyErrors: false, version: "1.2" } as const;
@@ -42,7 +42,7 @@ export function readDocument(given: string, deployedLines: ReadonlySet<string> =
     parseDocument(fault === null && limit === null ? text : "", options),
   );
   const broken = (problems: Problem[]): ReadDocument => ({ document, lines, problems, isUsable: false });
-  if (fault !== null) return broken([{ ...fault, path: "" }]);
+  if (fault !== null) return broken([fault]);
   if (limit !== null) return broken([{ ...limit, path: "" }]);
   // Report only the first error, since one mistake causes many follow-on errors.
   const [error] = [...document.errors, ...document.warnings].sort((a, b) => a.pos[0] - b.pos[0]);
@@ -56,7 +56,7 @@ export function readDocument(given: string, deployedLines: ReadonlySet<string> =
   const keys = keyErrors(document).map(({ offset, words }) => at(offset, words));
   if (keys.length > 0) return broken(keys);
   const problems: Problem[] = [];
-  const outdated: Problem[] = anyFault ? [{ ...anyFault, path: "" }] : [];
+  const outdated: Problem[] = anyFault ? [anyFault] : [];
   for (const { offset, words, strip } of findLookalikes(document)) {
     const problem = at(offset, words);
     const isDeployed = deployedLines.has(rows[problem.line - 1] ?? "\n");

@@ -1,4 +1,5 @@
-/** Limits on nesting and counts in a fleet file (see `docs/reference/fleet-file.md`). The size limit is `fleetFileMax` in core. */
+/** Limits on size, nesting and counts in a fleet file (see `docs/reference/fleet-file.md`). */
+import { fleetFileMax } from "@bulkhead/core/fleet";
 import { CST, type Document, Lexer, visit } from "yaml";
 import type { ErrorText } from "./lookalike-characters.ts";
 
@@ -14,6 +15,7 @@ const marks: ReadonlySet<string> = new Set([CST.DOCUMENT, CST.FLOW_END, CST.SCAL
 
 /** Uses only the lexer, so that an oversized file is cheap to reject. */
 export function checkLimits(text: string) {
+  if (text.length > fleetFileMax) return { line: 1, column: 1, ...tooLarge };
   let [depth, extras, offset] = [0, 0, 0];
   for (const lexeme of new Lexer().lex(text)) {
     const type = CST.tokenType(lexeme);
@@ -34,6 +36,10 @@ function positionIn(text: string, offset: number): [line: number, column: number
   return [before.length, (before.at(-1) ?? "").length + 1];
 }
 
+const tooLarge: ErrorText = {
+  message: "the file is larger than 1 MB",
+  cure: "Remove anything that the fleet file does not need, such as long comments.",
+};
 const tooDeep: ErrorText = {
   message: `brackets are nested more than ${depthMax} levels deep`,
   cure: "Close the open brackets. A fleet file needs only five levels.",

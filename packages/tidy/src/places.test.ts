@@ -99,7 +99,7 @@ it("core is pure: no clock, no chance, no process, no timers, no node:*", () => 
 });
 
 /** Pure libraries that also run in the browser. */
-const coreLibraries = ["diff", "ipaddr.js", "zod"];
+const coreLibraries = ["@exodus/bytes/encoding-lite.js", "diff", "ipaddr.js", "zod"];
 
 it("core depends only on pure libraries", () => {
   const wrong = files

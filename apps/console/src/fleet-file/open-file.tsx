@@ -1,5 +1,5 @@
 /** Loads a local file into the editor, decoding it the same way as the CLI. */
-import { fleetFileBytesMax, readFleetFile } from "@bulkhead/core/fleet";
+import { decodeFleetFile, errorText, fleetFileBytesMax } from "@bulkhead/core/fleet";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { useRef } from "react";
 
@@ -13,9 +13,7 @@ export function OpenFile({ onOpen, onFault }: OpenFileProps) {
   const input = useRef<HTMLInputElement>(null);
   const read = async (file: File) => {
     const bytes = new Uint8Array(await file.slice(0, fleetFileBytesMax + 1).arrayBuffer());
-    const { text, fault } = readFleetFile(bytes);
-    if (fault === null) onOpen(text);
-    else onFault(`${file.name}, line ${fault.line}, column ${fault.column}: ${fault.message}. ${fault.cure}`);
+    return decodeFleetFile(bytes, file.name);
   };
   return (
     <>
@@ -27,7 +25,7 @@ export function OpenFile({ onOpen, onFault }: OpenFileProps) {
         className="hidden"
         onChange={(event) => {
           const [file] = event.target.files ?? [];
-          if (file) void read(file);
+          if (file) read(file).then(onOpen, (error: unknown) => onFault(errorText(error)));
           event.target.value = "";
         }}
       />

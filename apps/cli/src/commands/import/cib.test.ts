@@ -264,7 +264,7 @@ describe("a saved file", () => {
   it.each([
     ["a byte order mark and CRLF", `\ufeff${text.replaceAll("\n", "\r\n")}`],
     ["UTF-16", utf16],
-    ["big-endian UTF-16 without a mark", Buffer.from(utf16.subarray(2)).swap16()],
+    ["big-endian UTF-16", Buffer.from(utf16).swap16()],
     ["only the configuration", configuration],
     ["a prompt around it", `alpha:~ # cibadmin -Q\n${text}alpha:~ # `],
   ])("gives the same result with %s", async (_, content) => {
@@ -280,6 +280,7 @@ describe("a saved file", () => {
     [text.replace("</nodes>", "</node>"), /line 11 is not valid XML/],
     [text + text, /more than one CIB/],
     [" \n", /is empty/],
+    [utf16.subarray(2), /Save it as UTF-8/],
     [text.repeat(20), /larger than 0.1 MB/],
   ])("says why it is not usable (%#)", async (content, says) => {
     await expect(read(content)).rejects.toThrow(says);

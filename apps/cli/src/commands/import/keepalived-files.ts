@@ -37,6 +37,6 @@ function readMatches(pattern: string): ConfigFile[] {
     if (!stats?.isFile()) return [];
     if (stats.size > importLimits.characters)
       throw new Failure(`Cannot import ${name}: it is larger than 1 MB.`);
-    return { path: path.normalize(name), text: decodeText(fs.readFileSync(name)) };
+    return { path: path.normalize(name), text: decodeText(fs.readFileSync(name), name) };
   });
 }

@@ -1,4 +1,4 @@
-/** Reads the file to import, in the encodings that editors and shells save text in. */
+/** Reads the file to import. */
 import { decodeText } from "@bulkhead/core/fleet";
 import { Failure } from "../../failure.ts";
 import { displayName, readBytes } from "../../fleet-file.ts";
@@ -9,11 +9,7 @@ export async function readInput(file: string, maxBytes: number): Promise<string>
   const name = displayName(file);
   if (bytes.length > maxBytes)
     throw new Failure(`Cannot import ${name}: it is larger than ${maxBytes / 1e6} MB.`);
-  const text = decodeText(bytes);
-  if (text.includes("\0"))
-    throw new Failure(
-      `Cannot import ${name}: it is binary, compressed or UTF-32. Unpack it, or save it as UTF-8.`,
-    );
+  const text = decodeText(bytes, name);
   if (text.trim() === "") throw new Failure(`Cannot import ${name}: it is empty.`);
   return text.replace(/\r\n?/g, "\n");
 }

@@ -17,7 +17,7 @@ export const emptyHost = (key: number): HostInput => ({
   included: [],
 });
 
-/** Throws if the files are beyond the limits. */
+/** Throws if the files are beyond the limits, or not text. */
 export async function readUploads(files: readonly File[]): Promise<ConfigFile[]> {
   if (files.length > importLimits.includes) throw new Error(`Choose at most ${importLimits.includes} files.`);
   if (files.reduce((sum, { size }) => sum + size, 0) > importLimits.characters)
@@ -25,7 +25,7 @@ export async function readUploads(files: readonly File[]): Promise<ConfigFile[]>
   return Promise.all(
     files.map(async (file) => ({
       path: file.name,
-      text: decodeText(new Uint8Array(await file.arrayBuffer())),
+      text: decodeText(new Uint8Array(await file.arrayBuffer()), file.name),
     })),
   );
 }

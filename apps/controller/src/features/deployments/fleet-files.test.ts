@@ -27,11 +27,11 @@ it("reads files with a byte-order mark", async () => {
     expect(await planFile(bytes)).toMatchObject({ code: 0, out: expect.stringMatching(/^No changes/) });
 });
 
-it("rejects other encodings and reports the line", async () => {
+it("rejects other encodings", async () => {
   const ended = await planFile(Buffer.from("version: 1 # für\nwlbs: { läuft: {} }\n", "latin1"));
   expect(ended).toMatchObject({
     code: 1,
-    err: expect.stringMatching(/line 2.*not UTF-8.*\n.*How to fix: Save/),
+    err: expect.stringMatching(/fleet.yaml: .*unsupported encoding\. Save it as UTF-8/),
   });
 });
 
