@@ -1,4 +1,4 @@
-/** `npm run freeze`: records the public interface, the manual's links and the example fleet files as the baseline of the version in package.json. */
+/** `npm run freeze`: records the public interface and the example fleet files as the baseline of the version in package.json. */
 import fs from "node:fs";
 import path from "node:path";
 import { root } from "./bootstrap.mjs";
@@ -32,8 +32,6 @@ async function main(): Promise<void> {
   for (const file of fs.globSync(path.join(target, "../*/*.json"))) fs.rmSync(file);
   fs.mkdirSync(target, { recursive: true });
   fs.writeFileSync(path.join(target, "contract.json"), `${formatJson(contract, 2000)}\n`);
-  const { manualLinks } = await import("./lib/manual/build-manual.ts");
-  fs.writeFileSync(path.join(target, "manual.json"), `${formatJson(manualLinks(), 2000)}\n`);
   for (const file of fs.globSync("{docs,apps/lab}/*fleet*.yaml", { cwd: root }))
     fs.copyFileSync(path.join(root, file), path.join(target, path.basename(file)));
   print(`Wrote ${path.relative(root, target)}.`);

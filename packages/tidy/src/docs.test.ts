@@ -15,8 +15,8 @@ const anchors = (name: string): string[] =>
       .replaceAll(" ", "-"),
   );
 
-/** Files that name pages by their old paths: those that never change, and the list of redirects. */
-const historical = /^(prisma\/migrations\/|scripts\/interface\/released\/|scripts\/lib\/manual\/moved)/;
+/** Files that name pages by their old paths, because they never change. */
+const historical = /^(prisma\/migrations\/|scripts\/interface\/released\/)/;
 
 const pages = trackedFiles().filter((name) => name.endsWith(".md"));
 

@@ -5,7 +5,6 @@ import { Marked } from "marked";
 import { gfmHeadingId } from "marked-gfm-heading-id";
 import { root } from "../../bootstrap.mjs";
 import { manualSources, nameOf } from "./pages.ts";
-import { type ManualLinks, redirectScript, redirects } from "./redirects.ts";
 
 export function buildManual(directory: string): void {
   fs.rmSync(directory, { recursive: true, force: true });
@@ -13,27 +12,12 @@ export function buildManual(directory: string): void {
     fs.mkdirSync(path.dirname(path.join(directory, name)), { recursive: true });
     fs.writeFileSync(path.join(directory, name), content);
   };
-  const moved = redirects();
-  for (const [name, redirect] of moved) {
-    const note = `<h1>This page has moved</h1>\n<p><a href="/manual/${redirect.page}">Continue</a></p>\n`;
-    if (redirect.page !== name) write(`${name}.html`, layOut(note, redirectScript(name, redirect)));
-  }
   for (const source of manualSources()) {
     const name = nameOf(source);
-    const redirect = moved.get(name);
-    if (source.endsWith(".md"))
-      write(`${name}.html`, layOut(render(source), redirect ? redirectScript(name, redirect) : ""));
+    if (source.endsWith(".md")) write(`${name}.html`, layOut(render(source)));
     else write(name, fs.readFileSync(path.join(root, source)));
   }
   write("manual.css", fs.readFileSync(path.join(root, "scripts/lib/manual/manual.css")));
-}
-
-/** The pages and anchors that a release has to keep working. */
-export function manualLinks(): ManualLinks {
-  const pages = manualSources().filter((source) => source.endsWith(".md"));
-  const anchors = (html: string): string[] =>
-    [...html.matchAll(/<h[2-6] id="(.*?)"/g)].map(([, id = ""]) => id);
-  return Object.fromEntries(pages.map((source) => [nameOf(source), anchors(render(source))]));
 }
 
 function render(source: string): string {
@@ -49,7 +33,7 @@ function render(source: string): string {
   return markdown.parse(fs.readFileSync(path.join(root, source), "utf8"), { async: false });
 }
 
-function layOut(content: string, script: string): string {
+function layOut(content: string): string {
   const title = /<h1.*?>(.*?)<\/h1>/.exec(content)?.[1]?.replace(/<.*?>/g, "") ?? "Manual";
   return `<!doctype html>
 <html lang="en">
@@ -58,7 +42,7 @@ function layOut(content: string, script: string): string {
 <title>${title} · Bulkhead</title>
 <link rel="icon" href="/icon.svg">
 <link rel="stylesheet" href="/manual/manual.css">
-${script}<nav aria-label="Manual"><a href="/manual">Contents</a> <a href="/">Console</a></nav>
+<nav aria-label="Manual"><a href="/manual">Contents</a> <a href="/">Console</a></nav>
 <main>
 ${content}</main>
 </html>

@@ -9,7 +9,6 @@ import { bundleProgram } from "../../../apps/cli/build.mjs";
 import type rootManifest from "../../../package.json";
 import { nodePackage, root } from "../../bootstrap.mjs";
 import { requireBanner } from "../bundling.mjs";
-import { writePointers } from "../manual/redirects.ts";
 import { sources } from "../product.ts";
 import { run } from "../run.ts";
 import { UserError } from "../steps.ts";
@@ -45,7 +44,6 @@ export async function assemble(
   fs.cpSync(consoleDir, path.join(directory, "apps/console/out"), { recursive: true });
   for (const name of copied)
     fs.cpSync(path.join(root, name), path.join(directory, name), { recursive: true, dereference: true });
-  writePointers(path.join(directory, "docs"));
   fs.mkdirSync(path.join(directory, "bin"));
   fs.copyFileSync(path.join(root, "apps/cli/bin/bulkhead.mjs"), path.join(directory, "bin/bulkhead.mjs"));
   fs.chmodSync(path.join(directory, "bin/bulkhead.mjs"), 0o755);
