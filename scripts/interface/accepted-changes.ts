@@ -6,4 +6,17 @@ interface AcceptedChange {
   changes: string[];
 }
 
-export const acceptedChanges: readonly AcceptedChange[] = [];
+export const acceptedChanges: readonly AcceptedChange[] = [
+  {
+    reason: "These were hidden aliases of `bulkhead silence`, which the manual of 0.6.0 does not show.",
+    changes: [
+      "bulkhead silence begin: removed",
+      "bulkhead work: removed",
+      "bulkhead work begin: removed",
+      "bulkhead work end: removed",
+      "bulkhead maintenance: removed",
+      "bulkhead maintenance begin: removed",
+      "bulkhead maintenance end: removed",
+    ],
+  },
+];

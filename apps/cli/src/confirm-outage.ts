@@ -21,7 +21,7 @@ export async function confirmOutage(
   throw new Failure("Nothing was changed.");
 }
 
-/** An older controller lacks the query. The command itself reports and audits a wrong name or a missing permission. */
+/** The command itself reports and audits a wrong name or a missing permission. */
 function isLeftToCommand(error: unknown): boolean {
   return [403, 404].includes(httpStatusOf(error));
 }

@@ -28,10 +28,6 @@ it("connects to the controller's local URL, not its public one", () => {
   });
 });
 
-it("finds an older controller by its port", () => {
-  expect(connectWith({ port: 7711, url: "http://127.0.0.1:7711" }).url).toBe("http://127.0.0.1:7711");
-});
-
 it("explains what to do when no controller is running", () => {
   expect(() => connect({ data, json: false })).toThrow(/No controller is running in .*--data.*/);
 });

@@ -131,8 +131,6 @@ function recordedUrl(dataDir: string): string | null {
   if (typeof info === "object" && info !== null) {
     // Avoid the public URL: this machine may not be able to resolve it or trust the proxy's certificate.
     if ("localUrl" in info && typeof info.localUrl === "string") return info.localUrl;
-    // An older controller that is still running records only its port.
-    if ("port" in info && typeof info.port === "number") return `http://127.0.0.1:${info.port}`;
   }
   return null;
 }

@@ -1,9 +1,8 @@
 /** Every command that takes a name accepts every spelling of it. */
 import type { ObjectKind } from "@bulkhead/core/names";
-import { TRPCClientError } from "@trpc/client";
 import type { Command, Option } from "commander";
 import { describe, expect, it } from "vitest";
-import { loadNames, resolveArguments } from "./fleet-names.ts";
+import { resolveArguments } from "./fleet-names.ts";
 import { commandPath, nameInputOf, placeholderOf } from "./name-arguments.ts";
 import { buildProgram } from "./program.ts";
 import { Session } from "./session.ts";
@@ -152,18 +151,6 @@ it.each([
   });
 });
 
-it("gets the names from the snapshot of a controller that lacks the query", async () => {
-  const missing = Object.assign(new TRPCClientError("No procedure found"), { data: { httpStatus: 404 } });
-  const snapshot = { nodes: [{ name: "new", cluster: null, addresses: [] }], wlbs: [], mscs: [] };
-  const fleet = {
-    names: { query: () => Promise.reject(missing) },
-    snapshot: { query: async () => snapshot },
-  };
-  expect(await loadNames(Object.assign(new Session(), { api: () => ({ fleet }) }))).toMatchObject([
-    { name: "new" },
-  ]);
-});
-
 describe.each(["list", "ls"])("the word %s", (word) => {
   it.each([
     "nodes",
@@ -177,7 +164,6 @@ describe.each(["list", "ls"])("the word %s", (word) => {
     "incidents",
     "problems",
     "silence",
-    "work",
     "status",
     "availability",
     "audit targets",

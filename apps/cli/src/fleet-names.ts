@@ -2,9 +2,9 @@
 
 import { parseRuleTarget } from "@bulkhead/core/fields";
 import { findName, isSameName } from "@bulkhead/core/fleet";
-import { type FleetObject, fleetObjects, resolveName, whyUnusable } from "@bulkhead/core/names";
+import { type FleetObject, resolveName, whyUnusable } from "@bulkhead/core/names";
 import type { Argument, Command, Option } from "commander";
-import { Failure, httpStatusOf } from "./failure.ts";
+import { Failure } from "./failure.ts";
 import { argumentAt, commandPath, type NameInput, nameInputOf } from "./name-arguments.ts";
 import type { Session } from "./session.ts";
 
@@ -12,14 +12,7 @@ export async function loadNames(
   session: Session,
   options: { signal?: AbortSignal } = {},
 ): Promise<FleetObject[]> {
-  const { fleet } = session.api();
-  try {
-    return await fleet.names.query(undefined, options);
-  } catch (error) {
-    // Controller 0.3 lacks the query.
-    if (httpStatusOf(error) !== 404) throw error;
-    return fleetObjects(await fleet.snapshot.query(undefined, options));
-  }
+  return await session.api().fleet.names.query(undefined, options);
 }
 
 /** Empty if the controller is unreachable or slow. A hint is not worth an error or a long wait. */

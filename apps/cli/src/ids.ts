@@ -46,12 +46,11 @@ export async function findPlanId(api: Api, prefix: string): Promise<string> {
 export async function deployedRevisions(api: Api, prefix = ""): Promise<DeploymentView[]> {
   const rows = await api.deployments.list.query({ limit: maxPageSize });
   return onePer(
-    rows.filter(({ id, planHash }) => id.startsWith(prefix) || planHash.startsWith(prefix)),
+    rows.filter(({ id }) => id.startsWith(prefix)),
     "planHash",
   );
 }
 
-/** Also accepts a plan hash, which versions 0.1 and 0.2 showed instead of the ID. */
 export async function findRevision(api: Api, prefix: string): Promise<DeploymentView> {
   const found = onlyMatch(await deployedRevisions(api, prefix), "deployments", prefix);
   if (found) return found;

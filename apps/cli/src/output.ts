@@ -5,7 +5,7 @@ import { machineState, placeCondition, servicesIn } from "@bulkhead/api/conditio
 import { type ConflictingUse, escapeControls, howToFix, type Refusal } from "@bulkhead/core/fleet";
 import { ago as agoText, duration } from "@bulkhead/core/format";
 import { fittedTable, plainTable } from "./layout.ts";
-import { fitted, isTerminal, terminalWidth, writeLine } from "./terminal.ts";
+import { fitted, terminalWidth, writeLine } from "./terminal.ts";
 
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   const width = terminalWidth();
@@ -55,9 +55,6 @@ export function machineWord(fleet: FleetSnapshot, node: string): string {
   return machineState(fleet, node).word.toLowerCase();
 }
 
-/** Whether to use the layout for people, which needs the services that a controller before 0.3 lacks. */
-export const isForPeople = ({ services }: ServicesAt): boolean => isTerminal() && services !== undefined;
-
 /** Formats a time as "12 s ago" or "3 min ago", and null as "never". */
 export function ago(at: number | null, now = Date.now()): string {
   return at === null ? "never" : agoText(at, now);
@@ -68,11 +65,10 @@ export function timeText(at: number): string {
   return new Date(at).toLocaleString("sv-SE");
 }
 
-/** A controller before 0.3 reports no services. */
-export type ServicesAt = Pick<FleetSnapshot, "at"> & Partial<Pick<FleetSnapshot, "services">>;
+export type ServicesAt = Pick<FleetSnapshot, "at" | "services">;
 
 /** For example "state: down for 51 s", and then the reason. */
-export function stateLines(place: string, { services = [], at }: ServicesAt): string[] {
+export function stateLines(place: string, { services, at }: ServicesAt): string[] {
   const [worst] = servicesIn(services, place);
   const { why } = placeCondition(services, place);
   if (!worst) return [];

@@ -12,7 +12,7 @@ import { wrap } from "./layout.ts";
 
 export type Stream = "stdout" | "stderr";
 
-/** Null in a pipe, where scripts depend on the released columns and words. A serial console reports no size. */
+/** Null in a pipe, where scripts depend on the documented columns and words. A serial console reports no size. */
 export function terminalWidth(stream: Stream = "stdout"): number | null {
   return process[stream].isTTY ? process[stream].columns || 80 : null;
 }

@@ -15,47 +15,30 @@ export function addMaintenance(program: Command, session: Session): void {
   const silence = program
     .command("silence")
     .description("silence the alerts of a node, cluster or pair for a time, or list what is silenced")
-    .argument("[name]", "a node, cluster or pair (default: list the maintenance windows)");
-  addWindowOptions(silence).action((name: string | undefined, options: WindowOptions) =>
-    name === undefined && options.for === undefined && options.reason === undefined
-      ? list(session)
-      : begin(session, name, options),
-  );
-  // The name of earlier releases.
-  const work = program
-    .command("work", { hidden: true })
-    .alias("maintenance")
-    .description("list maintenance windows")
-    .action(() => list(session));
-  for (const parent of [silence, work]) {
-    const start = parent
-      .command("begin", { hidden: parent === silence })
-      .description("start a maintenance window that silences alerts for a node, cluster or pair")
-      .argument("<name>");
-    addWindowOptions(start).action((name: string, options: WindowOptions) => begin(session, name, options));
-    parent
-      .command("end")
-      .description("end a maintenance window early")
-      .argument("<name>")
-      .action(async (name: string) => {
-        const done = await session.api().work.end.mutate({ name });
-        print(
-          session.json(),
-          done,
-          ({ ended }) => `Ended the maintenance window for ${ended}. Alerts are active again.`,
-        );
-      });
-  }
-}
-
-function addWindowOptions(command: Command): Command {
-  return command
+    .argument("[name]", "a node, cluster or pair (default: list the maintenance windows)")
     .option(
       "--for <time>",
       "duration, from 1m to 30d; the window ends automatically (required)",
       durationOption,
     )
-    .option("--reason <text>", "reason for the maintenance, shown to other users (required)");
+    .option("--reason <text>", "reason for the maintenance, shown to other users (required)")
+    .action((name: string | undefined, options: WindowOptions) =>
+      name === undefined && options.for === undefined && options.reason === undefined
+        ? list(session)
+        : begin(session, name, options),
+    );
+  silence
+    .command("end")
+    .description("end a maintenance window early")
+    .argument("<name>")
+    .action(async (name: string) => {
+      const done = await session.api().work.end.mutate({ name });
+      print(
+        session.json(),
+        done,
+        ({ ended }) => `Ended the maintenance window for ${ended}. Alerts are active again.`,
+      );
+    });
 }
 
 async function list(session: Session): Promise<void> {

@@ -7,7 +7,7 @@ import { preparedText, shellWord } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
 import { type Incident, incidentsOfNode, titleOf } from "@bulkhead/core/incidents";
 import type { Command } from "commander";
-import { ago, isForPeople, printReport, table, timeText } from "../output.ts";
+import { ago, printReport, table, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
 import { isTerminal } from "../terminal.ts";
 import { agentStateLabels } from "./nodes-update.ts";
@@ -27,8 +27,7 @@ export function addNodesShow(nodes: Command, session: Session): void {
 /** The snapshot from which a machine's state follows; null for a script. */
 export async function fleetForPeople(session: Session): Promise<FleetSnapshot | null> {
   if (session.json() || !isTerminal()) return null;
-  const fleet = await session.api().fleet.snapshot.query();
-  return isForPeople(fleet) ? fleet : null;
+  return await session.api().fleet.snapshot.query();
 }
 
 export async function showNode(session: Session, name: string): Promise<void> {

@@ -108,11 +108,7 @@ async function createPlan(
   // With --merge, the admin says that the file may be outdated.
   const base = named ?? (merge ? null : await freshExport(api, file));
   // JSON output includes the full plan.
-  const plan = await api.plans.create.mutate({ yaml, override, only, base, brief: !session.json() });
-  // An older controller ignores the option and would apply the whole file.
-  if (only.length > 0 && plan.only === undefined)
-    throw new Failure("This controller is too old for --only. Update it, or apply the whole fleet file.");
-  return plan;
+  return await api.plans.create.mutate({ yaml, override, only, base, brief: !session.json() });
 }
 
 /** The current revision, if the file follows an export of it. */

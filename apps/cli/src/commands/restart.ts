@@ -5,7 +5,7 @@ import type { Command } from "commander";
 import { Failure } from "../failure.ts";
 import { loadNames } from "../fleet-names.ts";
 import { restartKinds } from "../name-arguments.ts";
-import { printReport, type ServicesAt } from "../output.ts";
+import { printReport } from "../output.ts";
 import type { Session } from "../session.ts";
 import { databaseOf, groupNamed } from "./database/find.ts";
 import { reportJob } from "./database/job.ts";
@@ -54,8 +54,8 @@ async function restartDatabase(
 
 async function onlyUnit(session: Session, object: FleetObject): Promise<string> {
   const name = fullName(object);
-  const fleet: ServicesAt = await session.api().fleet.snapshot.query({ brief: true });
-  const own = (fleet.services ?? []).filter(({ id, cluster, isWorker }) =>
+  const fleet = await session.api().fleet.snapshot.query({ brief: true });
+  const own = fleet.services.filter(({ id, cluster, isWorker }) =>
     isService(object) ? id === name : cluster === object.cluster && !isWorker,
   );
   const [only, ...others] = new Set(own.flatMap(({ units = [] }) => units.slice(0, 1)));

@@ -48,7 +48,6 @@ export async function statusReport(
   { name, services }: { name: string | undefined; services: readonly Service[] },
 ): Promise<string> {
   const alerts = name === undefined ? byRootCause(fleet.problems.filter(isAlert)).length : 0;
-  // A released controller has no outside checks.
   const [one] = name?.includes("/") ? services.filter(({ outside }) => outside) : [];
   const attempts = one ? await session.api().history.outsideChecks.query({ service: one.id }) : [];
   const checks = attempts.length > 0 ? `\n\n${checksText(attempts, fleet.at)}` : "";
@@ -65,12 +64,7 @@ export async function statusReport(
 const hasName = ({ id, cluster }: Service, name: string | undefined): boolean =>
   name === undefined || Boolean(findName([id, cluster], name));
 
-export function servicesNamed(
-  services: readonly Service[] | undefined,
-  name: string | undefined,
-): readonly Service[] {
-  if (services === undefined)
-    throw new Failure("This controller does not report services. Upgrade it to 0.3 or later.");
+export function servicesNamed(services: readonly Service[], name: string | undefined): readonly Service[] {
   if (name === undefined) return services;
   const found = services.filter((one) => hasName(one, name));
   if (found.length > 0) return found;
@@ -116,14 +110,12 @@ function checksText(attempts: readonly OutsideAttempt[], now: number): string {
 function statusText(services: readonly Service[], { at, alerts }: { at: number; alerts: number }): string {
   if (services.length === 0) return "No services. Deploy a fleet file with a port rule or a group.";
   const rows = services.map((service) => {
-    const { id, title, tier, state, since, reason } = service;
-    // Controller 0.4 has the ports only in the title.
-    const { ports = title.slice(title.indexOf(" ") + 1).replace(/ \(.*/, "") } = service;
+    const { id, ports, tier, state, since, reason } = service;
     if (service.setupStep !== undefined && isTerminal())
       return [id, "setting up", duration(at - since), escapeControls(service.setupStep)];
     const coverage = coverageText(service);
     return [
-      tier === "wlbs" && !isTerminal() ? `${id} (${service.isWorker ? "worker" : ports})` : id,
+      tier === "wlbs" && !isTerminal() ? `${id} (${ports ?? "worker"})` : id,
       state,
       duration(at - since),
       escapeControls(coverage === null ? reason : `${reason}; ${coverage}`),

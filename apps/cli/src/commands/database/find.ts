@@ -22,7 +22,7 @@ export function groupNamed(all: readonly FleetObject[], name: string): DatabaseT
   return { cluster: only.cluster, group: only.name };
 }
 
-/** Null for any other group, and with a controller that is too old to say. */
+/** Null for any other group. */
 export function databaseOf(session: Session, target: DatabaseTarget): Promise<Database | null> {
   return session
     .api()

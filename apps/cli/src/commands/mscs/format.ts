@@ -17,14 +17,14 @@ import { duration } from "@bulkhead/core/format";
 import type { FailoverRecord, ResourceView } from "@bulkhead/core/mscs";
 import { serviceId } from "@bulkhead/core/services";
 import { placeLines } from "../../causes-text.ts";
-import { ago, isForPeople, machineWord, type ServicesAt, stateLines, table } from "../../output.ts";
+import { ago, machineWord, type ServicesAt, stateLines, table } from "../../output.ts";
 import { isTerminal } from "../../terminal.ts";
 import { commandText } from "./wait.ts";
 
 /** The summary: nodes, groups and resources. */
 export function groupsText(pair: MscsSnapshot, fleet: FleetSnapshot): string {
   return [
-    ...(isForPeople(fleet)
+    ...(isTerminal()
       ? [...terminalHead(pair, fleet), ""]
       : [...headLines(pair, fleet), ...problemLines(pair, stateLines(pair.name, fleet))]),
     groupTable(pair, fleet),
@@ -36,7 +36,7 @@ export function showText(pair: MscsSnapshot, fleet: FleetSnapshot): string {
   const { at } = fleet;
   const { protection, view, drift, acts: operations, failovers } = pair;
   const others = stillProtected(pair);
-  const head = isForPeople(fleet)
+  const head = isTerminal()
     ? [
         ...terminalHead(pair, fleet),
         "",
@@ -142,7 +142,7 @@ function ageLine({ viewAt, viewFrom }: MscsSnapshot, at: number): string[] {
 }
 
 /** A group has the state of its service. Its resources, and a group that is not a service, have Pacemaker's. */
-export function groupTable(snapshot: MscsSnapshot, { services = [] }: ServicesAt, only?: string): string {
+export function groupTable(snapshot: MscsSnapshot, { services }: ServicesAt, only?: string): string {
   const { name: pair, view, groups } = snapshot;
   const names = only ? [only] : new Set([...(view?.groups ?? []), ...groups].map(({ name }) => name));
   const rows = [...names].flatMap((name) => {
@@ -216,7 +216,7 @@ function nodeTable({ nodes, view }: MscsSnapshot, fleet: FleetSnapshot): string 
     const dead = daemons.filter(({ running }) => !running).map((daemon) => `${daemon.name} is not running`);
     return [
       name,
-      isForPeople(fleet) ? machineWord(fleet, name) : nodeState(view, name),
+      isTerminal() ? machineWord(fleet, name) : nodeState(view, name),
       view?.dc === name ? "coordinator" : "",
       online ? "connected" : "not connected",
       [address, secondAddress ?? ""].filter(Boolean).join(" "),

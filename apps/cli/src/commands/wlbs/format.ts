@@ -7,16 +7,16 @@ import { outputText } from "@bulkhead/core/fleet";
 import { isAlert, isStateOf, problemsOf, worstFirst } from "@bulkhead/core/problems";
 import { serviceId } from "@bulkhead/core/services";
 import { placeLines } from "../../causes-text.ts";
-import { ago, isForPeople, machineWord, type ServicesAt, stateLines, table } from "../../output.ts";
+import { ago, machineWord, type ServicesAt, stateLines, table } from "../../output.ts";
 import { isTerminal } from "../../terminal.ts";
 import { versionLines } from "./versions.ts";
 
 export function queryText(cluster: WlbsSnapshot, fleet: FleetSnapshot): string {
-  return isForPeople(fleet) ? terminalText(cluster, fleet) : pipedText(cluster, fleet);
+  return isTerminal() ? terminalText(cluster, fleet) : pipedText(cluster, fleet);
 }
 
 function pipedText(cluster: WlbsSnapshot, fleet: ServicesAt & Pick<FleetSnapshot, "problems">): string {
-  const { services = [], at } = fleet;
+  const { services, at } = fleet;
   const { name, state, vips, mode, hosts, rules, epoch } = cluster;
   const addresses = vips.map(({ address }) => address).join(", ");
   const rows = hosts.map((host) => hostRow(cluster, host, at));

@@ -78,20 +78,20 @@ it("a host that hears no other has no problem if they are stopped or in maintena
 });
 
 it("a window survives a restart and can be ended early", async () => {
-  const begun = await bulkhead(["work", "begin", "WEB-2", "--for", "2h", "--reason", "New disk"]);
+  const begun = await bulkhead(["silence", "WEB-2", "--for", "2h", "--reason", "New disk"]);
   expect(begun).toMatchObject({ code: 0, out: expect.stringContaining("Alerts for web-2 are silenced") });
   await story.rig.restart();
-  expect((await bulkhead(["maintenance"])).out).toMatch(/web-2 .* local CLI +New disk/);
-  expect((await bulkhead(["work", "end", "web-2"])).code).toBe(0);
-  expect((await bulkhead(["work"])).out).toContain("No maintenance windows");
+  expect((await bulkhead(["silence"])).out).toMatch(/web-2 .* local CLI +New disk/);
+  expect((await bulkhead(["silence", "end", "web-2"])).code).toBe(0);
+  expect((await bulkhead(["silence"])).out).toContain("No maintenance windows");
   expect((await story.auditOf("work.begin"))[0]).toMatchObject({ object: { name: "web-2" } });
 });
 
 it.each([
-  [["begin", "web-9", "--for", "2h", "--reason", "x"], 1, /"web-9" was not found\. Choose one of: .*web-1/],
-  [["begin", "web-1", "--for", "soon", "--reason", "x"], 2, /from 1m to 30d/],
-  [["begin", "web-1", "--for", "2h"], 2, /--reason/],
+  [["web-9", "--for", "2h", "--reason", "x"], 1, /"web-9" was not found\. Choose one of: .*web-1/],
+  [["web-1", "--for", "soon", "--reason", "x"], 2, /from 1m to 30d/],
+  [["web-1", "--for", "2h"], 2, /--reason/],
   [["end", "web-1"], 1, /There are none/],
-])("work %j is refused with a fix", async (words, code, text) => {
-  expect(await bulkhead(["work", ...words])).toMatchObject({ code, err: expect.stringMatching(text) });
+])("silence %j is refused with a fix", async (words, code, text) => {
+  expect(await bulkhead(["silence", ...words])).toMatchObject({ code, err: expect.stringMatching(text) });
 });
