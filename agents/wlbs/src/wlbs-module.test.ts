@@ -177,12 +177,11 @@ describe("invalid heartbeats only increment a counter", () => {
     },
   );
 
-  test("from an agent of 0.5 with a wrong clock, whose skew is reported", async () => {
+  test("from a host with a wrong clock that gets no challenge, whose skew is reported", async () => {
     using cluster = new TestCluster();
     const first = await cluster.started("web-1");
     const second = cluster.host("web-2");
     second.skew.ms = 45_000;
-    // Such an agent responds to no challenge.
     cluster.segment.loses = (from) => from === addressOf("web-1");
     await second.module.apply(nodePolicy, secrets);
     await cluster.pass(4_000);

@@ -20,7 +20,6 @@ import { NeighborRequester } from "./interfaces/neighbor-requester.ts";
 import { isPresent, noteOf, type PresenceItem, sameItem, wantedItems } from "./interfaces/presence.ts";
 import { type KernelFeatures, type OnUnsupported, probeFeatures } from "./kernel-features.ts";
 import { Lease } from "./lease.ts";
-import { removeLegacyFilter } from "./legacy-tc-filter.ts";
 import { InteractiveNft, type NftShell } from "./nft-shell.ts";
 import { Observer } from "./observer.ts";
 import { type OpenLoopback, PacketRenewals } from "./packet-renewals.ts";
@@ -154,7 +153,6 @@ export class NftBackend implements DataPlaneBackend {
     // The stored notes identify the interface that an earlier process used.
     const former = before?.interface ?? this.#presence?.[0]?.interface ?? plane.interface;
     const hasMoved = before ? !isSameInterface(before, plane) : former !== plane.interface;
-    if (!before) await removeLegacyFilter([former, plane.interface], this.#onUnsupported);
     if (how.isRepair) this.#tables.adopt((await readExisting()).ruleset);
     // A base chain's device cannot change, so the tables are recreated for a different interface.
     if (hasMoved) this.#tables.adopt(null);
@@ -281,7 +279,6 @@ export class NftBackend implements DataPlaneBackend {
     // Remove the addresses first: without our rules, the kernel would answer for a VIP with the NIC's own MAC.
     for (const item of recorded) await removeItem(item);
     await this.#removeRules();
-    if (recorded[0]) await removeLegacyFilter([recorded[0].interface], this.#onUnsupported);
     this.#presence = [];
     return wasThere;
   }

@@ -50,8 +50,8 @@ export class SimHost {
   log: string[] = [];
   answers: { id: string; code: string; message: string }[] = [];
   installs = 0;
-  /** Like version 0.5, it neither answers a roll call nor knows any holdings. */
-  isReleased = false;
+  /** False imitates an nft that rejects the rule. */
+  answersRollCall = true;
   #bootCount = 0;
   #crashCount = 0;
   /** Rules with a running probe. */
@@ -228,7 +228,7 @@ export class SimHost {
   }
 
   receive(message: WlbsMessage): void {
-    if (this.alive && !(this.isReleased && message.kind === "holdings")) this.#batcher.take(message);
+    if (this.alive) this.#batcher.take(message);
   }
 
   /** Feeds one event to the state machine, stamped with this host's current time. */

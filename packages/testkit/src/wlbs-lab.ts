@@ -114,7 +114,7 @@ export class WlbsLab {
 
   #callRoll(from: SimHost, address: string): void {
     const to = this.hosts.find(({ kernel }) => kernel.plane?.dedicatedIp === address);
-    if (to && !to.isReleased && !from.isReleased)
+    if (to?.answersRollCall)
       this.network.roundTrip(from.node, to.node, () => from.feed({ kind: "present", now: 0, address }));
   }
 

@@ -11,10 +11,10 @@ import { WlbsLab } from "./wlbs-lab.ts";
 const nodes = ["web-1", "web-2", "web-3"];
 let lab: WlbsLab;
 
-function start(policy: Partial<WlbsPolicy> = {}, rule = {}, released: string[] = []) {
+function start(policy: Partial<WlbsPolicy> = {}, rule = {}, mute: string[] = []) {
   lab = new WlbsLab({ seed: 1, hosts: 3, policy: { heartbeat: heartbeatPresets.default, ...policy } });
   lab.usePolicy({ ...lab.policy, rules: [{ ...lab.policy.rules[0]!, ...rule }] });
-  for (const node of released) lab.host(node).isReleased = true;
+  for (const node of mute) lab.host(node).answersRollCall = false;
   lab.bootAll();
   lab.until(() => lab.isConverged(nodes), "first convergence");
   lab.run(7000);
@@ -194,13 +194,13 @@ test("a host that joins does not install the announcement of each other host", (
   expect(joiner.installs - before).toBeLessThan(10);
 });
 
-test("nothing is reset beside an agent of 0.5, not even while that one is updated", () => {
+test("nothing is reset while the agent is down on a host that cannot answer a roll call", () => {
   const [one, two] = start({}, {}, ["web-2"]);
   const flows = [...open(one), ...open(two)];
   two.kill();
   lab.run(20_000);
   expect(hanging(flows)).toBe(100);
-  two.isReleased = false;
+  two.answersRollCall = true;
   two.boot();
   lab.run(5000);
   lose(one, flows.slice(0, 50));

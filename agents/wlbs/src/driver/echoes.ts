@@ -9,7 +9,7 @@ const prefix = Buffer.from("bulkhead: echo ");
 const kinds = { request: 0, reply: 1, complaint: 2 };
 const gapMs = 10;
 const replyMs = 250;
-/** Older agents log what they don't understand, so a peer that answers none of these gets no more. */
+/** A peer that answers none of these gets no more. */
 const unansweredMax = 30;
 
 interface Options {

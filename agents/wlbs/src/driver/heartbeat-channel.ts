@@ -24,7 +24,6 @@ import type { Clock, Logger } from "@bulkhead/runtime";
 import { ClockSkews } from "./clock-skews.ts";
 import { DeferredHeartbeats, type ReceivedDatagram } from "./deferred-heartbeats.ts";
 import { RejectionCounter } from "./rejections.ts";
-import { SteadyWallClock } from "./steady-wall-clock.ts";
 import { UnicastHeartbeats } from "./unicast-heartbeats.ts";
 
 const reopenDelayMs = 1_000;
@@ -71,7 +70,7 @@ interface SocketAddress {
 
 export class HeartbeatChannel {
   readonly #options: HeartbeatChannelOptions;
-  readonly #wallClock: SteadyWallClock;
+  #clockOffsetMs: number | undefined;
   readonly #skews: ClockSkews;
   readonly #unicast: UnicastHeartbeats | null;
   #codec: HeartbeatCodec | null = null;
@@ -92,7 +91,6 @@ export class HeartbeatChannel {
 
   constructor(options: HeartbeatChannelOptions) {
     this.#options = options;
-    this.#wallClock = new SteadyWallClock(options.clock);
     this.#skews = new ClockSkews(options.clock);
     this.rejections = new RejectionCounter(options.clock, options.log);
     const { openUnicast: open, clock, log, onComplaint, onPresent } = options;
@@ -146,7 +144,7 @@ export class HeartbeatChannel {
 
   send(message: WlbsMessage): void {
     if (!this.#codec) return;
-    const datagram = this.#codec.encode(message, this.#wallClock.nowMs());
+    const datagram = this.#codec.encode(message, this.#wallMs());
     if (!this.#isUnicast) this.#transport?.send(datagram);
     if (!this.#isUnicast) this.#previous?.send(datagram);
     this.#unicast?.sent(datagram);
@@ -247,7 +245,7 @@ export class HeartbeatChannel {
 
   #decodeAll(arrivals: readonly ReceivedDatagram[]): ReceivedMessage[] {
     const heard: ReceivedMessage[] = [];
-    const wallMs = this.#wallClock.nowMs();
+    const wallMs = this.#wallMs();
     for (const arrival of arrivals) {
       const message = this.#decode(arrival, wallMs);
       if (!message) continue;
@@ -255,6 +253,13 @@ export class HeartbeatChannel {
       heard.push({ message, heardAt: arrival.readAt });
     }
     return heard;
+  }
+
+  /** Reads the wall clock only once, so that setting it later makes no heartbeat stale. The codec's handshake handles a wrong clock. */
+  #wallMs(): number {
+    const { clock } = this.#options;
+    this.#clockOffsetMs ??= clock.nowMs() - clock.monotonicMs();
+    return clock.monotonicMs() + this.#clockOffsetMs;
   }
 
   /** Returns null, and counts the rejection, if the datagram is invalid. */
@@ -268,7 +273,6 @@ export class HeartbeatChannel {
       this.#recordRejection(verdict, arrival);
       return null;
     }
-    this.#wallClock.heard();
     const { cluster } = verdict.message;
     if (cluster === this.#endpoint?.cluster) return verdict.message;
     this.rejections.record("other-cluster", from, `cluster ${cluster}`);

@@ -73,7 +73,7 @@ export function portsLabel(rule: NamedRule): string {
   return `${/\D/.test(ports) ? "ports" : "port"} ${ports}`;
 }
 
-/** For example "web port 80", or "web port 80 (http)" if another rule has the same ports. The command line of 0.4 reads the ports from it. */
+/** For example "web port 80", or "web port 80 (http)" if another rule has the same ports. */
 export function ruleTitle(cluster: string, rule: NamedRule, rules: readonly NamedRule[]): string {
   const ports = portText(rule);
   const isAmbiguous = rules.some((other) => other.name !== rule.name && portText(other) === ports);

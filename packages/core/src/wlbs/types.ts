@@ -133,7 +133,7 @@ export function signalPort(heartbeatPort: number, word: HeartbeatSignal): number
 
 /**
  * The payloads of a roll call to the heartbeat port, and of the answer, which the data plane sends without its agent. Both have the
- * same checksum. Version 0.5 takes the request for a late echo reply, and ignores it.
+ * same checksum.
  */
 export const rollCall = { request: "bulkhead: echo \x03\x00\xff", answer: "bulkhead: echo \xff\x00\x03" };
 

@@ -13,7 +13,7 @@ import { storePage } from "./announce.ts";
 const LATE_PERIODS = 1.2;
 /** For a host that is lost, or whose rules don't answer. */
 const SLOW_CALL_PERIOD_MS = 1000;
-/** A host that was never heard may be of version 0.5, and in the middle of its update. */
+/** A host that was never heard may be restarting its agent, with a kernel that cannot answer a roll call. */
 const UNHEARD_MS = 10_000;
 
 const never = Number.NEGATIVE_INFINITY;
@@ -46,7 +46,7 @@ function withHeartbeat(s: WlbsState, known: Holder, { beat, heardAt }: Peer): Ho
   const isCommitted = view !== null && view.order !== "release" && includes(view.members, beat);
   return {
     ...holder,
-    // Its new rules may be those of an earlier version.
+    // Its new rules may lack the answer, which is optional.
     ...(beat.ready && !holder.isReady && { isReady: true, answers: false, calledAt: never }),
     ...(heardAt > holder.answeredAt && { callsLeft: 0 }),
     hasLeft: beat.stage === "leaving",
@@ -138,9 +138,4 @@ export function presentHolders(s: WlbsState, now: number): Holder[] {
       holder.answers || holder.hasLeft || (holder.agent === null && now - holder.since >= UNHEARD_MS);
     return isLost ? [] : holder;
   });
-}
-
-/** A host of version 0.5 would count the announcements as invalid, and their sequence numbers as lost packets. */
-export function mayAnnounce(s: WlbsState, now: number): boolean {
-  return presentHolders(s, now).every(({ agent, answers }) => agent === null || answers);
 }

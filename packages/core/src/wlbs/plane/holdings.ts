@@ -7,7 +7,6 @@ import { type Draft, self, type WlbsState } from "../state/state.ts";
 import { bitmapOf } from "../table/bitmaps.ts";
 import { MARK } from "../types.ts";
 import { paginate, sendPages } from "./announce.ts";
-import { mayAnnounce } from "./holders.ts";
 import { keepsSticky } from "./sticky.ts";
 
 /** Each new list costs the other hosts an install. An outdated one only has too many connections. */
@@ -109,7 +108,7 @@ export function announceHoldings(draft: Draft): void {
     holdings.own = { inputs, version: version + 1, epoch: view?.epoch ?? epoch, sends: 0, sentAt: 0 };
   }
   const { version, sends, sentAt } = holdings.own;
-  if (sends >= SENDS || (sends > 0 && now < sentAt + RESEND_PERIOD_MS) || !mayAnnounce(s, now)) return;
+  if (sends >= SENDS || (sends > 0 && now < sentAt + RESEND_PERIOD_MS)) return;
   holdings.own = { ...holdings.own, sends: sends + 1, sentAt: now };
   const pages = paginate(pagesOf(s), { slots: active.digest, version });
   sendPages(

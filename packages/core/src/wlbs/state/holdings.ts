@@ -19,7 +19,7 @@ export interface Holder {
   hasLeft: boolean;
   /** The newest epoch in which that agent may have taken buckets. */
   entered: Epoch;
-  /** Its kernel answers a roll call. Up to version 0.5, none does. */
+  /** Its kernel answers a roll call. One whose nft rejects that rule never does. */
   answers: boolean;
   answeredAt: number;
   /** The roll calls that it may still miss. 0 while its agent is heard. */
