@@ -6,6 +6,7 @@ import type { AuditEvent } from "@bulkhead/core/audit";
 import type { Message, Refusal } from "@bulkhead/core/fleet";
 import type { FixAction } from "@bulkhead/core/problems";
 import type { JobRow, JobStepRow, Tx } from "@bulkhead/db";
+import type { PollCheck } from "./poll.ts";
 
 export type FinalState = Exclude<JobRow["state"], "running">;
 
@@ -62,6 +63,10 @@ export interface Job {
   runSteps(steps: readonly JobStepRow[], work: StepWork, options?: CancelOptions): Promise<void>;
   /** Checks the condition whenever the fleet changes. Resolves to false on timeout. */
   until(isMet: () => boolean | Promise<boolean>, options?: WaitOptions): Promise<boolean>;
+  /** Repeats the check until it has a result. See `poll.ts`. */
+  poll<Result>(check: PollCheck<Result>, options?: PollOptions): Promise<Result>;
+  /** The status that the step's `poll` has last shown. */
+  statusOf(step: JobStepRow): StepStatus | null;
   updateStep(step: JobStepRow, change: Partial<StepResult>): Promise<void>;
   /** Resolves to false, without adding anything, if the job has finished or is being canceled. */
   addSteps(steps: readonly NewStep[], event: AuditEvent, options?: CancelOptions): Promise<boolean>;
@@ -101,6 +106,15 @@ export interface WaitOptions extends CancelOptions {
   withinMs?: number;
   /** Minimum time between two checks. */
   everyMs?: number;
+}
+
+export interface PollOptions extends CancelOptions {
+  /** The step that shows the check's status. */
+  step?: JobStepRow;
+  /** The time without progress after which the check's `ifOverdue` is the result. Default: no limit. */
+  patienceMs?: number;
+  /** Ends a pause early. */
+  isDue?: () => boolean;
 }
 
 export interface Conclusion {

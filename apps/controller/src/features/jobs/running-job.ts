@@ -17,11 +17,14 @@ import {
   type LockHolder,
   type NewStep,
   newSteps,
+  type PollOptions,
   type StepResult,
+  type StepStatus,
   type StepWork,
   type WaitOptions,
 } from "./job-kind.ts";
 import type { JobWrite } from "./job-writer.ts";
+import { type PollCheck, poll } from "./poll.ts";
 
 const retryAfterMs = { first: 1_000, max: 30_000 };
 
@@ -44,6 +47,7 @@ export class RunningJob implements Job {
   readonly #services: JobServices;
   readonly #holder: Required<LockHolder>;
   readonly #locks = new Map<JobStepRow, LockRequest>();
+  readonly #statuses = new Map<JobStepRow, StepStatus>();
   readonly #cancel = new AbortController();
   /** Orders canceling, adding steps, starting a step and finishing. */
   readonly #mutex = new Mutex();
@@ -131,6 +135,25 @@ export class RunningJob implements Job {
     return wasMet || (await isMet());
   }
 
+  poll<Result>(check: PollCheck<Result>, options: PollOptions = {}): Promise<Result> {
+    const {
+      step,
+      patienceMs = Number.POSITIVE_INFINITY,
+      isDue = () => false,
+      ignoresCancel = false,
+    } = options;
+    return poll(check, {
+      clock: this.#services.clock,
+      patienceMs,
+      show: (status) => step && this.#statuses.set(step, status),
+      pause: (withinMs) => this.until(isDue, { withinMs, ignoresCancel }),
+    });
+  }
+
+  statusOf(step: JobStepRow): StepStatus | null {
+    return this.#statuses.get(step) ?? null;
+  }
+
   updateStep(step: JobStepRow, { message, ...change }: Partial<StepResult>): Promise<void> {
     return this.#storeStep(step, { ...change, ...(message && { message: render(message) }) });
   }
@@ -208,6 +231,8 @@ export class RunningJob implements Job {
   }
 
   async #startStep(step: JobStepRow, options: CancelOptions): Promise<void> {
+    // A step that was put back has the status of its earlier run.
+    this.#statuses.delete(step);
     this.#requestLock(step);
     await this.until(() => this.blocker(step) === null, options);
     if (!options.ignoresCancel) await this.#mutex.run(async () => this.#cancel.signal.throwIfAborted());

@@ -20,6 +20,7 @@ import { linksOf } from "@bulkhead/core/services";
 import type { Db, JobRow, JobStepRow } from "@bulkhead/db";
 import type { Health } from "../../base/health.ts";
 import type { Job, StepResult, StepStatus } from "../jobs/job-kind.ts";
+import type { Polled } from "../jobs/poll.ts";
 import { type CredentialsOptions, currentGrant } from "../people/credentials.ts";
 import type { PeriodLog } from "../service-history/period-log.ts";
 import { type LiveStateOptions, machineOf, patchFleet } from "./live-state.ts";
@@ -58,14 +59,8 @@ export interface MachineWork {
   beforeStore?(progress: Progress): Promise<object>;
 }
 
-/** For deadlines, and for what only a query shows, such as the end of an update. */
-export const pollMs = 1_000;
-
-/** The current status of each running step. */
-export const statuses = new WeakMap<JobStepRow, StepStatus>();
-
 export function machineStatus({ job, step }: MachineStep, now: number): StepStatus | null {
-  if (step.state === "running") return statuses.get(step) ?? { text: say("checking") };
+  if (step.state === "running") return job.statusOf(step) ?? { text: say("checking") };
   const verdict = runVerdict(runStateOf(job.row), now);
   return verdict.kind === "wait" ? verdict : null;
 }
@@ -119,62 +114,66 @@ export async function runMachine(
     );
   });
   try {
-    return await carryOut(options, { job, step }, { work, watch });
+    const check = () => carryOut(options, { job, step }, { work, watch });
+    // Core decides what a cancellation means in each phase.
+    return await job.poll(check, {
+      step,
+      isDue: () => watch.isDue && controllerFault(options, { job, step }) === null,
+      ignoresCancel: true,
+    });
   } finally {
     watch.stop();
   }
 }
 
+/** A controller that cannot store its state takes no machine, because it might not be able to return it. */
+function controllerFault({ health }: MachineStepOptions, { job, step }: MachineStep): string | null {
+  return dataOf(step).progress || job.row.canceledBy !== null ? null : health.message;
+}
+
+/** Carries out one decision. */
 async function carryOut(
   options: MachineStepOptions,
   { job, step }: MachineStep,
   { work, watch }: { work: MachineWork; watch: MachineWatch },
-): Promise<StepResult> {
+): Promise<Polled<StepResult>> {
   const { settings, actor } = inputOf(job.row);
-  for (;;) {
-    const data = dataOf(step);
-    const { progress } = data;
-    await work.prepare();
-    const machine = machineOf(options, nodeOf(step));
-    if (!machine) return { state: progress ? "failed" : "skipped", message: say("removed", nodeOf(step)) };
-    // Replacing the machine may be the purpose of its maintenance.
-    const { machineId = machine.machineId } = progress && settings.update === "manual" ? machine : data;
-    const change = changeSince({ machineId, role: data.role, clusters: step.clusters }, machine);
-    if (change !== null) return { state: progress ? "failed" : "refused", message: change };
-    const fault = progress || job.row.canceledBy !== null ? null : options.health.message;
-    // A controller that cannot store its state might not be able to return the machine.
-    if (fault !== null) {
-      statuses.set(step, { text: verbatim(fault), isBlocked: true });
-      await job.until(() => false, { withinMs: pollMs, ignoresCancel: true });
-      continue;
+  const data = dataOf(step);
+  const { progress } = data;
+  await work.prepare();
+  const machine = machineOf(options, nodeOf(step));
+  if (!machine)
+    return { result: { state: progress ? "failed" : "skipped", message: say("removed", nodeOf(step)) } };
+  // Replacing the machine may be the purpose of its maintenance.
+  const { machineId = machine.machineId } = progress && settings.update === "manual" ? machine : data;
+  const change = changeSince({ machineId, role: data.role, clusters: step.clusters }, machine);
+  if (change !== null) return { result: { state: progress ? "failed" : "refused", message: change } };
+  const fault = controllerFault(options, { job, step });
+  if (fault !== null) return { status: { text: verbatim(fault), isBlocked: true } };
+  const decision = watch.decide(machine);
+  switch (decision?.kind) {
+    case "end":
+      return { result: await resultOf(options, { job, step }, decision) };
+    case "store": {
+      const more = await work.beforeStore?.(decision.progress);
+      const taken = !progress && { takenAt: options.clock.nowMs() };
+      await job.updateStep(step, { data: { ...taken, ...data, ...more, progress: decision.progress } });
+      return { pauseMs: 0 };
     }
-    const decision = watch.decide(machine);
-    switch (decision?.kind) {
-      case "end":
-        return await resultOf(options, { job, step }, decision);
-      case "store": {
-        const more = await work.beforeStore?.(decision.progress);
-        const taken = !progress && { takenAt: options.clock.nowMs() };
-        await job.updateStep(step, { data: { ...taken, ...data, ...more, progress: decision.progress } });
-        break;
-      }
-      case "send": {
-        const { action, group } = decision;
-        const bootId = progress?.bootId ?? null;
-        const target = { machine, settings, actor, group, jobId: job.row.id, bootId };
-        const { warnings = [], ...outcome } = await work.send(action, target);
-        watch.replied({ ...outcome, action, group, at: options.clock.nowMs() });
-        if (warnings.length > 0)
-          await job.updateStep(step, {
-            data: { ...data, warnings: [...new Set([...(data.warnings ?? []), ...warnings])] },
-          });
-        break;
-      }
-      default:
-        if (decision) statuses.set(step, decision);
-        // Core decides what a cancellation means in each phase.
-        await job.until(() => watch.isDue, { withinMs: pollMs, ignoresCancel: true });
+    case "send": {
+      const { action, group } = decision;
+      const bootId = progress?.bootId ?? null;
+      const target = { machine, settings, actor, group, jobId: job.row.id, bootId };
+      const { warnings = [], ...outcome } = await work.send(action, target);
+      watch.replied({ ...outcome, action, group, at: options.clock.nowMs() });
+      if (warnings.length > 0)
+        await job.updateStep(step, {
+          data: { ...data, warnings: [...new Set([...(data.warnings ?? []), ...warnings])] },
+        });
+      return { pauseMs: 0 };
     }
+    default:
+      return decision ? { status: decision } : {};
   }
 }
 
@@ -202,8 +201,6 @@ async function interruptionsOf(options: MachineStepOptions, step: JobStepRow, { 
 }
 
 function patchWork(options: MachineStepOptions, step: JobStepRow): MachineWork {
-  // The step of maintenance runs again after the admin's work.
-  statuses.delete(step);
   let storedOutput = "";
   let report: UpdateReport | null = null;
   return {

@@ -4,8 +4,9 @@ import { reconnectMs } from "@bulkhead/core/patching";
 import { advanceMigration, isCatchUp, sayRelease } from "@bulkhead/core/releases";
 import type { JobStepRow } from "@bulkhead/db";
 import type { Job, StepResult } from "../jobs/job-kind.ts";
+import type { PollCheck } from "../jobs/poll.ts";
 import { machineOf } from "../patching/live-state.ts";
-import { type MachineStepOptions, pollMs, refuseActor, statuses } from "../patching/machine-step.ts";
+import { type MachineStepOptions, refuseActor } from "../patching/machine-step.ts";
 import { say } from "../patching/messages.ts";
 import { ScriptCall } from "./script-calls.ts";
 import { planNow, type ReleaseOptions } from "./service.ts";
@@ -25,8 +26,7 @@ export async function runMigration(options: Options, job: Job, step: JobStepRow)
   const watchedSince = options.clock.nowMs();
   // After a restart of the controller, the node needs time to reconnect.
   let hasAnswered = false;
-  let refused: Message | null = null;
-  for (;;) {
+  const check: PollCheck<StepResult> = async (sender) => {
     const report = await call.read();
     const now = options.clock.nowMs();
     const { hasBegun = false } = migrationDataOf(row);
@@ -36,41 +36,41 @@ export async function runMigration(options: Options, job: Job, step: JobStepRow)
       node,
       report,
       hasBegun,
-      refusal: refused,
+      refusal: sender.error,
       limitMs,
       isCanceled: isInformed && row.canceledBy !== null,
       isOverdue: isInformed && now >= dueAt + limitMs,
     });
-    if (decision.kind === "end") return { state: decision.state, message: decision.message };
+    if (decision.kind === "end") return { result: { state: decision.state, message: decision.message } };
     if (report?.state === "running" && !hasBegun)
       await job.updateStep(step, { data: { ...migrationDataOf(row), hasBegun: true } });
-    if (decision.kind === "send") {
-      const previous = target.current ?? machineOf(options, node)?.installed?.version ?? target.from;
+    if (decision.kind !== "send") return { status: decision };
+    const previous = target.current ?? machineOf(options, node)?.installed?.version ?? target.from;
+    await sender.send(async () => {
       const answer = await call.start({ ...request, phase: "migrate", version: target.version, previous });
-      if (answer.outcome === "refused") refused = answer.message;
-    } else statuses.set(step, decision);
-    await job.until(() => false, { withinMs: pollMs, ignoresCancel: true });
-  }
+      return answer.outcome === "refused" ? answer.message : sender.error;
+    });
+    return {};
+  };
+  return await job.poll(check, { step, ignoresCancel: true });
 }
 
 /** Stores the target, or returns why the release cannot begin. A refusal gets time to pass, because the agents may be reconnecting. */
 async function prepare(options: Options, job: Job, step: JobStepRow): Promise<Message | null> {
   const { clock } = options;
   const request = requestOf(job.row);
-  const deadline = clock.nowMs() + reconnectMs;
   const notAllowed = await refuseActor(options, { job, step }, request.cluster);
   if (notAllowed) return notAllowed;
-  for (;;) {
+  const check: PollCheck<Message | null> = async () => {
     const { version, current, migrationHost, refusals } = await planNow(options, request, null);
     if (version !== null && refusals.length === 0) {
       const target = { version, current, from: request.from };
       const host = migrationHost !== null && { node: migrationHost, dueAt: clock.nowMs() };
       await job.updateStep(step, { data: { ...migrationDataOf(job.row), target, ...host } });
-      return null;
+      return { result: null };
     }
     const text = paragraph(...refusals.map((each) => say("refused", each)));
-    if (version === null || clock.nowMs() >= deadline) return text;
-    statuses.set(step, { text, isBlocked: true });
-    await job.until(() => false, { withinMs: pollMs });
-  }
+    return version === null ? { result: text } : { status: { text, isBlocked: true }, ifOverdue: text };
+  };
+  return await job.poll(check, { step, patienceMs: reconnectMs });
 }
