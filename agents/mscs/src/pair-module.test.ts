@@ -4,8 +4,10 @@
  */
 
 import { readFile, stat, writeFile } from "node:fs/promises";
+import { compileCib, stockModel } from "@bulkhead/core/mscs";
 import { secretReference } from "@bulkhead/core/secrets";
-import { renderXml } from "@bulkhead/pacemaker";
+
+import { modelDigest, newCib, renderXml } from "@bulkhead/pacemaker";
 import { readOrNull } from "@bulkhead/runtime";
 import { expect, it, vi } from "vitest";
 import { authkey, createHarness, healthyView, nodePolicy, policy } from "./testing/harness.ts";
@@ -73,6 +75,25 @@ it("does not write an older policy back after a restart", async () => {
   await it.module.apply(nodePolicy(newer), secrets);
   await it.module.apply(nodePolicy(), secrets);
   expect(it.runner.written).toHaveLength(3);
+});
+
+it("starts a new pair at the latest revision", async () => {
+  await using it = await createHarness();
+  await it.module.apply(nodePolicy(), secrets);
+  expect(await readFile(`${it.paths.cibDirectory}/cib.xml`, "utf8")).toBe(newCib(compileCib(policy)));
+});
+
+it("reads the record of 0.6.0, and replaces it once its policy is in effect", async () => {
+  await using it = await createHarness();
+  const record = `${it.stateDir}/policy-in-force`;
+  await it.module.apply(nodePolicy(), secrets);
+  await writeFile(record, modelDigest(stockModel(policy)));
+  await it.runner.apply({ ...policy, groups: [] });
+  await it.module.apply(nodePolicy(), secrets);
+  expect(it.runner.written).toHaveLength(2);
+  await it.runner.apply(policy);
+  await it.module.apply(nodePolicy(), secrets);
+  expect(await readFile(record, "utf8")).toBe(modelDigest(compileCib(policy)));
 });
 
 it("reports a manual change and does not undo it", async () => {

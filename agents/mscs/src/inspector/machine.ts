@@ -4,11 +4,13 @@ import { lstat } from "node:fs/promises";
 import { machine, release } from "node:os";
 import { type Distribution, extractVersion, installCommand, type Requirement } from "@bulkhead/core/fleet";
 import {
+  agentName,
   type CibModel,
   type NodeFacts,
   type ProgramFact,
   primitivesOf,
   type SystemFacts,
+  unguardedAgent,
 } from "@bulkhead/core/mscs";
 import {
   type Execute,
@@ -93,14 +95,10 @@ export async function versionOf(run: Execute, program: string): Promise<string> 
   return extractVersion(`${done?.stdout ?? ""}\n${done?.stderr ?? ""}`) ?? "unknown";
 }
 
-/** Checks each distinct agent in the configuration. */
+/** Checks each distinct agent in the configuration. Bulkhead's agents for disks and NFS shares call the stock ones. */
 export async function agentFacts(run: Execute, model: CibModel): Promise<NodeFacts["agents"]> {
   const primitives = [...model.fencing, ...primitivesOf(model)];
-  const names = new Set(
-    primitives.map(({ agent }) =>
-      [agent.class, agent.provider, agent.type].filter((part) => part !== null).join(":"),
-    ),
-  );
+  const names = new Set(primitives.map(({ agent }) => agentName(unguardedAgent(agent))));
   return Promise.all(
     [...names].sort().map(async (agent) => ({ agent, isInstalled: await isInstalled(run, agent) })),
   );

@@ -1,6 +1,10 @@
 /**
- * Raises the pair's CIB to the latest revision once both agents support it, and finishes an upgrade that the
- * other agent began (docs/internals/decisions/0016).
+ * Raises a CIB of an earlier revision, or of a cluster that was just adopted, to the latest revision
+ * (docs/internals/decisions/0016). Each agent announces in a node attribute that its node has the resource agents
+ * for that revision. Once both have, and Pacemaker is idle, the first agent to notice does the upgrade.
+ *
+ * An upgrade that replaces a resource agent needs a hold, during which Pacemaker recovers nothing. So each agent
+ * also finishes an upgrade that the other one began, at once if the other node is lost.
  */
 import { errorText } from "@bulkhead/core/fleet";
 import { type ClusterView, latestRevision, type MscsPolicy } from "@bulkhead/core/mscs";
@@ -17,8 +21,8 @@ import {
   revisionOf,
   supportedRevision,
   withHold,
+  withLatestRevision,
   withoutHold,
-  withRevision,
   type XmlElement,
 } from "@bulkhead/pacemaker";
 import { type Clock, type Logger, sleep } from "@bulkhead/runtime";
@@ -111,14 +115,12 @@ async function upgrade(options: CibUpgraderOptions, policy: MscsPolicy, view: Cl
     revisionOf(live) < latestRevision &&
     isSupported(live, policy) &&
     inspectCib(live, modelFor(live, policy)).isSamePolicy;
-  const raised = (live: XmlElement) => withRevision(live, policy, latestRevision);
+  const raised = (live: XmlElement) => withLatestRevision(live, policy);
   let isMine = false;
   await runner.edit((live) => {
     isMine = isDue(live) && !isHeld(live);
     if (!isMine) return live;
-    return changesAgents(live, policy, latestRevision)
-      ? withHold(live, clock.nowMs() + holdMs)
-      : raised(live);
+    return changesAgents(live, policy) ? withHold(live, clock.nowMs() + holdMs) : raised(live);
   });
   if (!isMine) return false;
   await waitInHold(options, isQuiet);

@@ -14,7 +14,6 @@ import {
   corosyncConf,
   corosyncConfHeader,
   deviceSettings,
-  fenceDelay,
   isExampleCluster,
   newCib,
   type PacemakerRunner,
@@ -34,12 +33,6 @@ import type { installWitnessKeys } from "../witness/witness-keys.ts";
 import type { CorosyncConf } from "./corosync-conf.ts";
 import { writeDropIns } from "./drop-ins.ts";
 import { refuseExpiringVote, restartQdevice } from "./qdevice.ts";
-
-/**
- * Two current agents raise a new pair's revision within seconds. If one agent is older, the fence devices
- * start after this delay.
- */
-const fenceDelayMs = 120_000;
 
 export interface SetupTools extends WaitContext {
   runner: PacemakerRunner;
@@ -90,7 +83,7 @@ export async function bringUp(
   await writeDropIns(tools, wanted.policy.tokenMs);
   const isFirst = !(await hasCib(paths));
   if (isFirst) await tools.checkAddresses(wanted.policy, () => Promise.resolve(null));
-  if (isFirst) await seedCib(paths, newCib(model, [fenceDelay(tools.clock.nowMs() + fenceDelayMs)]));
+  if (isFirst) await seedCib(paths, newCib(model));
   await startCorosync(tools);
   await startQdevice(tools, wanted.policy, changed);
   await watchdog.start(wanted.policy);

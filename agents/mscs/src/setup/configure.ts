@@ -3,7 +3,7 @@
  * the coordinator does not. Manual changes are reported, never silently overwritten.
  */
 
-import type { CibModel, MscsPolicy } from "@bulkhead/core/mscs";
+import { type CibModel, type MscsPolicy, stockModel } from "@bulkhead/core/mscs";
 import { modelDigest } from "@bulkhead/pacemaker";
 import { readOrNull, sleep, writeIfChanged } from "@bulkhead/runtime";
 import type { SetupTools } from "./bring-up.ts";
@@ -63,10 +63,10 @@ async function writeUnlessInEffect(
   options: ConfigureOptions,
 ): Promise<ConfigureResult> {
   const { before, policy } = options;
-  // `model` is of revision 0, so an older agent recognizes the record after a rollback and leaves the CIB
-  // alone.
   const digest = modelDigest(model);
-  const isNew = (await readOrNull(options.recordFile))?.toString("utf8") !== digest;
+  const recorded = (await readOrNull(options.recordFile))?.toString("utf8");
+  // Up to 0.6.0, the record is the digest of revision 0. It is replaced once the policy is seen in effect.
+  const isNew = recorded !== digest && recorded !== modelDigest(stockModel(policy));
   let start = tools.clock.monotonicMs();
   let addressCheck: Promise<void> | undefined;
   while (!tools.isStopped()) {

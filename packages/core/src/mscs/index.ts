@@ -94,7 +94,14 @@ export * from "./node-role.ts";
 export * from "./pacemaker/alerts.ts";
 export * from "./pacemaker/begin-trials.ts";
 export * from "./pacemaker/cib-model.ts";
-export * from "./pacemaker/compile-cib.ts";
+export {
+  compileCib,
+  failsBackImmediately,
+  latestRevision,
+  ownedIds,
+  possibleOwnersOf,
+  revisionProperty,
+} from "./pacemaker/compile-cib.ts";
 export { fenceTimeoutS } from "./pacemaker/compile-fencing.ts";
 export { gateAgent } from "./pacemaker/compile-gates.ts";
 export * from "./pacemaker/crm-mon-data.ts";
@@ -105,7 +112,7 @@ export { timingOf, withinDay } from "./pacemaker/decompile-resource.ts";
 export * from "./pacemaker/duration.ts";
 export * from "./pacemaker/fence-agents.ts";
 export * from "./pacemaker/fence-targets.ts";
-export { unguardedName } from "./pacemaker/guarded-agents.ts";
+export { agentName, unguardedAgent, unguardedName } from "./pacemaker/guarded-agents.ts";
 export { type CibConstraint, primitiveLookup, resourcesIn } from "./pacemaker/implications.ts";
 export * from "./pacemaker/links.ts";
 export * from "./pacemaker/revision.ts";

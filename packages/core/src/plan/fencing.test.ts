@@ -37,7 +37,7 @@ const everything: Fencing = { ...twoDevices, watchdog: true };
 
 describe("the CIB", () => {
   it("tries the devices in order, and the watchdog last", () => {
-    const { fencing, fenceLevels = [], locations } = compileCib(samplePair({ fencing: everything }), 2);
+    const { fencing, fenceLevels = [], locations } = compileCib(samplePair({ fencing: everything }));
     expect(fenceLevels.filter(({ target }) => target === "db-2")).toMatchObject([
       { index: 1, device: "fence-db-2" },
       { index: 2, device: "fence2-db-2" },
@@ -52,10 +52,10 @@ describe("the CIB", () => {
   });
 
   it("never relies on the watchdog as compiled, and has no levels for a single device", () => {
-    const model = compileCib(samplePair({ fencing: watchdog }), 2);
+    const model = compileCib(samplePair({ fencing: watchdog }));
     expect(model.properties["stonith-enabled"]).toBe("true");
     expect(JSON.stringify(model)).not.toContain("watchdog");
-    expect(compileCib(samplePair({ fencing: ipmi }), 2)).not.toHaveProperty("fenceLevels");
+    expect(compileCib(samplePair({ fencing: ipmi }))).not.toHaveProperty("fenceLevels");
   });
 });
 

@@ -8,7 +8,6 @@ import {
   adoptionReport,
   compileCib,
   type ExistingResource,
-  latestRevision,
   newGroupName,
   type PairFacts,
 } from "@bulkhead/core/mscs";
@@ -40,7 +39,7 @@ export function adoptCib(live: XmlElement, pair: PairFacts): AdoptionFindings {
     hasWatchdog: reliesOnWatchdog(live),
   };
   return adoptionReport(pair, existing, (policy) => {
-    const written = mergeCib(live, compileCib(policy, latestRevision));
+    const written = mergeCib(live, compileCib(policy));
     return {
       model: readCib(written).model,
       constraints: constraints(written),

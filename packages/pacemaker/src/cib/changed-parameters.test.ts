@@ -1,4 +1,4 @@
-import { compileCib, latestRevision, type MscsPolicy, type MscsResource } from "@bulkhead/core/mscs";
+import { compileCib, type MscsPolicy, type MscsResource } from "@bulkhead/core/mscs";
 import { sampleCommon, sampleGroup, samplePair } from "@bulkhead/core/mscs/testing/sample";
 import { missingPrograms } from "@bulkhead/runtime/machine";
 import { describe, expect, it } from "vitest";
@@ -20,7 +20,7 @@ function policyWith(parameters: Record<string, string>): MscsPolicy {
   const resources = [dummy("disk", {}), dummy("db", parameters, "disk"), dummy("app", {}, "db")];
   return samplePair({ groups: [sampleGroup({ name: "g", preferredOwners: ["db-1"], resources })] });
 }
-const model = compileCib(policyWith({ state: "/a", fake: "1" }), latestRevision);
+const model = compileCib(policyWith({ state: "/a", fake: "1" }));
 
 const record = (slot: string, operation: string, code: number) =>
   `<lrm_rsc_op id="g.db_${slot}_0" operation="${operation}" interval="0" rc-code="${code}"/>`;

@@ -22,7 +22,7 @@ const ids = (cib: XmlElement, section: string) =>
 
 it("adds our objects and keeps nodes, status, Pacemaker's options and foreign resources", () => {
   const merged = mergeCib(live, model);
-  expect(ids(merged, "resources")).toEqual(["fence-db-1", "fence-db-2", "sql", "theirs"]);
+  expect(ids(merged, "resources")).toEqual(["fence-db-1", "fence-db-2", "sql", "sql.ip.gate", "theirs"]);
   expect(ids(merged, "crm_config")).toEqual(["bulkhead-options", "cib-bootstrap-options"]);
   expect(ids(merged, "nodes")).toEqual(["1"]);
   expect(ids(merged, "alerts")).toEqual(["bulkhead-alerts"]);

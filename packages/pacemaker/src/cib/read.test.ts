@@ -4,11 +4,11 @@ import {
   compileCib,
   decompile,
   exampleSettings,
-  latestRevision,
   type MscsGroup,
   type MscsPolicy,
   type MscsResource,
   resourceType,
+  stockModel,
   withDrift,
 } from "@bulkhead/core/mscs";
 import { sampleCommon, sampleGroup, samplePair } from "@bulkhead/core/mscs/testing/sample";
@@ -79,9 +79,9 @@ function adopted(policy: MscsPolicy): MscsPolicy {
   return { ...policy, engine: "adopted", groups };
 }
 
-it("reads every compiled model back from its XML, with nothing left over", () => {
+it("reads every model with stock agents back from its XML, with nothing left over", () => {
   for (const policy of policies) {
-    const model = compileCib(policy);
+    const model = stockModel(policy);
     expect(read(newCib(model))).toEqual({ model, loose: [], unread: [] });
   }
 });
@@ -102,7 +102,7 @@ it("reads back the groups that it compiled unchanged", () => {
 });
 
 it("finds no drift in clones and links, and imports a change to them", () => {
-  const model = compileCib(linked, latestRevision);
+  const model = compileCib(linked);
   const text = newCib(model);
   expect(inspectCib(parseXml(text, "cib"), model).drift).toEqual([]);
   expect(withDrift(linked, read(text).model)).toEqual(linked);
@@ -123,7 +123,11 @@ it("recognizes every resource type and property", () => {
   expect(sql?.resources.map((item) => item.dependsOn)).toEqual([[], ["disk"], ["ip"]]);
   const sorted = (group: MscsPolicy["groups"][number] | undefined) =>
     group?.resources.toSorted((a, b) => (a.name < b.name ? -1 : 1));
-  expect(sorted(files)).toEqual(sorted(wanted[1]));
+  // An NFS share starts before its address.
+  const reversed: Record<string, string[]> = { ip: ["nfs"], nfs: ["disk"] };
+  expect(sorted(files)).toEqual(
+    sorted(wanted[1])?.map((item) => ({ ...item, dependsOn: reversed[item.name] ?? item.dependsOn })),
+  );
   expect(queue).toEqual({ ...wanted[2], antiAffinity: ["apart-1"] });
   const unit = tools?.resources[0];
   expect(unit).toMatchObject({ type: "genericService", unit: "nginx" });

@@ -3,13 +3,7 @@
 import { readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import {
-  compileCib,
-  latestRevision,
-  type MscsGroup,
-  type MscsResource,
-  resourceType,
-} from "@bulkhead/core/mscs";
+import { compileCib, type MscsGroup, type MscsResource, resourceType } from "@bulkhead/core/mscs";
 import { sampleCommon, sampleGroup, samplePair } from "@bulkhead/core/mscs/testing/sample";
 import { missingPrograms } from "@bulkhead/runtime/machine";
 import { describe, expect, it } from "vitest";
@@ -29,7 +23,7 @@ function modelOf(waitForFencing: boolean, links: Partial<MscsGroup> = {}, others
     },
   ] as MscsResource[];
   const groups = [sampleGroup({ name: "sql", preferredOwners: ["db-1"], resources, ...links }), ...others];
-  return compileCib(samplePair({ groups }), latestRevision);
+  return compileCib(samplePair({ groups }));
 }
 
 function started(waitForFencing: boolean, use: (simulation: Simulation) => Promise<void>) {

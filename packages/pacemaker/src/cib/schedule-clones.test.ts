@@ -1,6 +1,6 @@
 /** Runs clones, primaries and links between groups through Pacemaker's scheduler (docs/internals/decisions/0020). */
 
-import { compileCib, latestRevision, type MscsGroup, type MscsResource } from "@bulkhead/core/mscs";
+import { compileCib, type MscsGroup, type MscsResource } from "@bulkhead/core/mscs";
 import { sampleCommon, sampleGroup, samplePair, sampleRestart } from "@bulkhead/core/mscs/testing/sample";
 import { missingPrograms } from "@bulkhead/runtime/machine";
 import { describe, expect, it } from "vitest";
@@ -31,7 +31,7 @@ const group = (name: string, resources: MscsResource[], change: Partial<MscsGrou
   sampleGroup({ name, preferredOwners: ["db-1"], resources, ...change });
 const failback = { failback: { allow: true, windowHours: null } };
 
-const modelOf = (...groups: MscsGroup[]) => compileCib(samplePair({ groups }), latestRevision);
+const modelOf = (...groups: MscsGroup[]) => compileCib(samplePair({ groups }));
 
 /** Starts the pair with equal promotion scores for `g.db`. */
 function started(groups: MscsGroup[], use: (simulation: Simulation) => Promise<void>): Promise<void> {
@@ -187,14 +187,11 @@ describe.runIf(hasScheduler)("links between groups", () => {
     const policy = samplePair({
       groups: [group("g", [ip]), other({ dependsOn: ["g"], resources: [app("a", [], once)] })],
     });
-    return simulate(
-      compileCib(policy, latestRevision, { isolated: [], essential: ["h.a"] }),
-      async (pair) => {
-        await pair.step();
-        await pair.step("-i", "h.a_monitor_10000@db-1=1");
-        expect([pair.ownerOf("g.ip"), pair.ownerOf("h.a")]).toEqual(["db-1", null]);
-      },
-    );
+    return simulate(compileCib(policy, { isolated: [], essential: ["h.a"] }), async (pair) => {
+      await pair.step();
+      await pair.step("-i", "h.a_monitor_10000@db-1=1");
+      expect([pair.ownerOf("g.ip"), pair.ownerOf("h.a")]).toEqual(["db-1", null]);
+    });
   });
 
   it("makes a group wait for another, but never restarts it", () =>

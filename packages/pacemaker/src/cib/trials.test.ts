@@ -1,12 +1,6 @@
 /** Trials and gates in the CIB, and what Pacemaker's scheduler does with them. */
 
-import {
-  compileCib,
-  latestRevision,
-  type MscsPolicy,
-  type MscsResource,
-  withDrift,
-} from "@bulkhead/core/mscs";
+import { compileCib, type MscsPolicy, type MscsResource, withDrift } from "@bulkhead/core/mscs";
 import { sampleCommon, sampleGroup, samplePair } from "@bulkhead/core/mscs/testing/sample";
 import { missingPrograms } from "@bulkhead/runtime/machine";
 import { describe, expect, it } from "vitest";
@@ -17,7 +11,7 @@ import { inspectCib } from "./inspect.ts";
 import { mergeCib } from "./merge.ts";
 import { readCib } from "./read.ts";
 import { modelToWrite, withEssential, withTrialPassed } from "./trials.ts";
-import { changesAgents, modelFor, trialsOf, withRevision } from "./upgrade.ts";
+import { modelFor, trialsOf } from "./upgrade.ts";
 import { newCib } from "./write.ts";
 
 const hasScheduler = (await missingPrograms(["crm_simulate"])).length === 0;
@@ -39,8 +33,7 @@ const ip: MscsResource = {
 const db = app("db", "ip");
 const policyOf = (...resources: MscsResource[]) =>
   samplePair({ groups: [sampleGroup({ name: "g", preferredOwners: ["db-1"], resources })] });
-const cibOf = (policy: MscsPolicy, revision = latestRevision) =>
-  parseXml(newCib(compileCib(policy, revision)), "cib");
+const cibOf = (policy: MscsPolicy) => parseXml(newCib(compileCib(policy)), "cib");
 const write = (live: XmlElement, policy: MscsPolicy) => mergeCib(live, modelToWrite(live, policy));
 
 const running = cibOf(policyOf(ip, db));
@@ -112,10 +105,6 @@ describe("a trial", () => {
     expect(withTrialPassed(live, policy, "g.new")).toBe(live);
   });
 
-  it("does not apply to a pair with an older agent", () => {
-    expect(write(cibOf(policyOf(ip, db), 1), policy)).toEqual(cibOf(policy, 1));
-  });
-
   it("leaves no trace once it is passed", () => {
     expect(withTrialPassed(added, policy, "g.new")).toEqual(cibOf(policy));
   });
@@ -125,12 +114,6 @@ describe("a trial", () => {
     expect(withTrialPassed(edit(added), policy, "g.new")).toEqual(edit(cibOf(policy)));
     expect(withTrialPassed(added, policyOf(app("new"), ip), "g.new")).toBe(added);
   });
-});
-
-it("adds the gates to a pair of revision 1 without changing a resource agent", () => {
-  const released = cibOf(policy, 1);
-  expect(changesAgents(released, policy, 2)).toBe(false);
-  expect(withRevision(released, policy, 2)).toEqual(cibOf(policy, 2));
 });
 
 describe.skipIf(!hasScheduler)("scheduled by Pacemaker", () => {
@@ -184,7 +167,7 @@ describe.skipIf(!hasScheduler)("scheduled by Pacemaker", () => {
   );
 
   it("closes the gate before a move and opens it afterward, but not for the restart of a member", async () => {
-    await simulate(compileCib(policyOf(ip, db), latestRevision), async ({ step, actions }) => {
+    await simulate(compileCib(policyOf(ip, db)), async ({ step, actions }) => {
       await step();
       await step("-i", "g.db_monitor_5000@db-1=1");
       expect(actions()).toEqual(["g.db stop on db-1", "g.db start on db-1"]);
@@ -206,7 +189,7 @@ it("lets PostgreSQL hold its address only while it is the group's only server", 
     port: 5432,
   };
   const holders = (...resources: MscsResource[]) => {
-    const { groups, gates = [] } = compileCib(policyOf(...resources), latestRevision);
+    const { groups, gates = [] } = compileCib(policyOf(...resources));
     return [...groups.flatMap(({ members }) => members), ...gates.map(({ primitive }) => primitive)]
       .filter(({ operations }) => operations.some(({ name, meta }) => name === "stop" && meta !== undefined))
       .map(({ id }) => id);

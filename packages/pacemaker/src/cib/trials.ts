@@ -1,5 +1,12 @@
 /** Begins and ends the trial of new resources in a live CIB (docs/internals/decisions/0018). */
-import { type CibModel, compileCib, type MscsPolicy, type Trials, trialsAfter } from "@bulkhead/core/mscs";
+import {
+  type CibModel,
+  compileCib,
+  type MscsPolicy,
+  stockModel,
+  type Trials,
+  trialsAfter,
+} from "@bulkhead/core/mscs";
 import type { XmlElement } from "../xml.ts";
 import { isSetOffline } from "./edit.ts";
 import { inspectCib } from "./inspect.ts";
@@ -8,15 +15,16 @@ import { failedStops, modelFor, revisionOf, trialsOf, withModel } from "./upgrad
 
 /** The model that writes `policy` to this CIB. The resources that it adds begin their trial. */
 export function modelToWrite(live: XmlElement, policy: MscsPolicy): CibModel {
+  // Only the hold can replace a stock agent without a restart, and the other node may still lack Bulkhead's.
+  if (revisionOf(live) === 0) return stockModel(policy);
   // Restoring a resource that was deleted manually does not make it new.
-  const current = modelFor(live, policy);
-  if (inspectCib(live, current).isSamePolicy) return current;
+  if (inspectCib(live, modelFor(live, policy)).isSamePolicy) return compileCib(policy, trialsOf(live));
   const trials = trialsAfter(policy, {
     model: readCib(live).model,
     trials: trialsOf(live),
     isOffline: (id) => isSetOffline(live, id),
   });
-  return compileCib(policy, revisionOf(live), trials);
+  return compileCib(policy, trials);
 }
 
 /**
@@ -43,9 +51,9 @@ export function withEssential(live: XmlElement, policy: MscsPolicy, id: string):
   });
 }
 
-/** Does nothing if the CIB has another policy. */
+/** Does nothing if the CIB has another policy, or its stock agents. */
 function withTrials(live: XmlElement, policy: MscsPolicy, trials: Trials): XmlElement {
   const before = modelFor(live, policy);
-  if (!inspectCib(live, before).isSamePolicy) return live;
-  return withModel(live, before, compileCib(policy, revisionOf(live), trials));
+  if (revisionOf(live) === 0 || !inspectCib(live, before).isSamePolicy) return live;
+  return withModel(live, before, compileCib(policy, trials));
 }

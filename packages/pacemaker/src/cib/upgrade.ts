@@ -1,7 +1,10 @@
 /**
- * Upgrades a live CIB to a later revision without restarting anything (docs/internals/decisions/0016). Pacemaker
- * restarts a resource whose agent changes, so the new agents are written during a hold, in which Pacemaker
- * only probes.
+ * Raises a live CIB to the latest revision without restarting anything (docs/internals/decisions/0016). That is one
+ * write, which keeps the admin's manual changes.
+ *
+ * The exception is a disk or NFS share that still has its stock agent, as in a cluster that was just adopted. Pacemaker
+ * restarts a resource whose agent changes, so that write happens during a hold, in which Pacemaker only probes. The
+ * hold is removed once the new agents have found their resources running.
  */
 import {
   type CibModel,
@@ -9,6 +12,7 @@ import {
   type MscsPolicy,
   readRevision,
   readTrials,
+  recordedModel,
   revisionProperty,
   type Trials,
 } from "@bulkhead/core/mscs";
@@ -24,6 +28,7 @@ import { idOf } from "./sections.ts";
 /** Transient node attribute: the latest revision that the node's agent supports. */
 export const supportAttribute = "bulkhead-supports";
 const holdId = `${runtimePrefix}upgrade`;
+/** A resource default with which releases up to 0.6.0 begin a new pair. */
 const fenceDelayId = `${runtimePrefix}fence-delay`;
 
 export function revisionOf(live: XmlElement): number {
@@ -36,7 +41,7 @@ export function trialsOf(live: XmlElement): Trials {
 
 /** The policy compiled for the live CIB's revision and trials. */
 export function modelFor(live: XmlElement, policy: MscsPolicy): CibModel {
-  return compileCib(policy, revisionOf(live), trialsOf(live));
+  return recordedModel(policy, (name) => recordedProperty(live, name));
 }
 
 /** The latest revision that a node's agent has announced, or 0 if it has announced none. */
@@ -51,19 +56,19 @@ export function transientAttribute(live: XmlElement, node: string, name: string)
   return pairs.find(({ attributes }) => attributes["name"] === name)?.attributes["value"];
 }
 
-/** True if the revision changes the resource agent of any group member. */
-export function changesAgents(live: XmlElement, policy: MscsPolicy, revision: number): boolean {
+/** True if the latest revision changes the resource agent of any group member. */
+export function changesAgents(live: XmlElement, policy: MscsPolicy): boolean {
   const agentsOf = ({ groups }: CibModel) =>
     groups
       .flatMap(({ members }) => members.map(({ id, agent }) => JSON.stringify([id, agent])))
       .sort()
       .join();
-  return agentsOf(modelFor(live, policy)) !== agentsOf(compileCib(policy, revision));
+  return agentsOf(modelFor(live, policy)) !== agentsOf(compileCib(policy));
 }
 
 /** `live` must already contain this policy. */
-export function withRevision(live: XmlElement, policy: MscsPolicy, revision: number): XmlElement {
-  const after = compileCib(policy, revision, trialsOf(live));
+export function withLatestRevision(live: XmlElement, policy: MscsPolicy): XmlElement {
+  const after = compileCib(policy, trialsOf(live));
   return withModel(withoutDefaults(live, fenceDelayId), modelFor(live, policy), after);
 }
 
@@ -80,32 +85,6 @@ export function withModel(live: XmlElement, before: CibModel, after: CibModel): 
     },
     mergeCib(live, after),
   );
-}
-
-/**
- * Resource defaults for a new pair, which starts at revision 0. In that revision Pacemaker restarts a failing
- * fence device in a tight loop, and a wrong password would lock the BMC. The devices are therefore not
- * started until the revision is raised or `untilMs` (epoch) passes. They can still fence in the meantime.
- */
-export function fenceDelay(untilMs: number): XmlElement {
-  const isDevice = element("rsc_expression", { id: `${fenceDelayId}-class`, class: "stonith" });
-  return expiringDefault(
-    fenceDelayId,
-    { name: "is-managed", value: "false" },
-    { untilMs, conditions: [isDevice] },
-  );
-}
-
-function expiringDefault(
-  id: string,
-  pair: { name: string; value: string },
-  { untilMs, conditions = [] }: { untilMs: number; conditions?: XmlElement[] },
-): XmlElement {
-  const end = element("date_expression", { id: `${id}-end`, operation: "lt", end: cibTime(untilMs) });
-  return element("meta_attributes", { id, score: "INFINITY" }, [
-    element("rule", { id: `${id}-rule`, score: "0" }, [...conditions, end]),
-    element("nvpair", { id: `${id}-${pair.name}`, ...pair }),
-  ]);
 }
 
 function withoutDefaults(cib: XmlElement, id: string): XmlElement {
@@ -151,7 +130,11 @@ function withMemberOrder(group: XmlElement, model: XmlElement): XmlElement {
  * `untilMs` (epoch).
  */
 export function withHold(cib: XmlElement, untilMs: number): XmlElement {
-  const hold = expiringDefault(holdId, { name: "maintenance", value: "true" }, { untilMs });
+  const end = element("date_expression", { id: `${holdId}-end`, operation: "lt", end: cibTime(untilMs) });
+  const hold = element("meta_attributes", { id: holdId, score: "INFINITY" }, [
+    element("rule", { id: `${holdId}-rule`, score: "0" }, [end]),
+    element("nvpair", { id: `${holdId}-maintenance`, name: "maintenance", value: "true" }),
+  ]);
   const ours = recordedObjects(cib);
   const held = withItems(cib, "rsc_defaults", (sets) => [hold, ...sets]);
   return withItems(held, "resources", (items) =>

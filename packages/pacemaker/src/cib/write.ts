@@ -83,19 +83,16 @@ export function modelDigest(model: CibModel): string {
 
 /**
  * A complete CIB for a node that has none yet. All counters are 0, so the CIB of a running peer always takes
- * precedence. `defaults` holds additional sets of resource defaults.
+ * precedence.
  */
-export function newCib(model: CibModel, defaults: readonly XmlElement[] = []): string {
+export function newCib(model: CibModel): string {
   const sections = cibSections(model);
   const configuration = element("configuration", {}, [
     element("crm_config", {}, [sections.propertySet]),
     element("nodes", {}),
     element("resources", {}, sections.resources.map(withInitialState(model))),
     element("constraints", {}, sections.constraints),
-    element("rsc_defaults", {}, [
-      ...(sections.defaultsSet === null ? [] : [sections.defaultsSet]),
-      ...defaults,
-    ]),
+    element("rsc_defaults", {}, sections.defaultsSet === null ? [] : [sections.defaultsSet]),
     ...(sections.fenceLevels.length === 0 ? [] : [element("fencing-topology", {}, sections.fenceLevels)]),
     ...(sections.alerts.length === 0 ? [] : [element("alerts", {}, sections.alerts)]),
   ]);

@@ -3,7 +3,13 @@
  * defines the effect of an action.
  */
 
-import { type CibModel, type ClusterView, type MscsPolicy, unresponsiveView } from "@bulkhead/core/mscs";
+import {
+  type CibModel,
+  type ClusterView,
+  compileCib,
+  type MscsPolicy,
+  unresponsiveView,
+} from "@bulkhead/core/mscs";
 import { ProgramError } from "@bulkhead/runtime/machine";
 import { createActions, type PacemakerActions } from "../actions.ts";
 import { mergeCib } from "../cib/merge.ts";
@@ -86,7 +92,7 @@ export class FakePacemakerRunner implements PacemakerRunner {
   }
 
   apply(policy: MscsPolicy): Promise<"written" | "outdated"> {
-    const model = modelToWrite(this.live, policy);
+    const model = this.written.length === 0 ? compileCib(policy) : modelToWrite(this.live, policy);
     this.live = this.written.length === 0 ? parseXml(newCib(model), "cib") : mergeCib(this.live, model);
     this.written.unshift(model);
     return Promise.resolve("written");

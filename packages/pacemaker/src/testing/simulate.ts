@@ -48,16 +48,16 @@ export function withNodesUp(cib: string, names: readonly string[]): string {
     .replace("<status/>", `<status>${states}</status>`);
 }
 
-/** Begins with both nodes up and all resources stopped. The first step starts them. */
+/** Begins with both nodes up and all resources stopped. The first step starts them. A string is a stored CIB. */
 export async function simulate(
-  model: CibModel,
+  model: CibModel | string,
   use: (simulation: Simulation) => Promise<void>,
 ): Promise<void> {
   const directory = await mkdtemp(join(tmpdir(), "bulkhead-simulate-"));
   const file = join(directory, "cib.xml");
   let last = "";
   try {
-    await writeFile(file, withNodesUp(newCib(model), ["db-1", "db-2"]));
+    await writeFile(file, withNodesUp(typeof model === "string" ? model : newCib(model), ["db-1", "db-2"]));
     const read = async () => parseXml(await readFile(file, "utf8"), "cib");
     const edit: Simulation["edit"] = async (change) => writeFile(file, renderXml(change(await read())));
     const inResult = (pattern: string) =>

@@ -11,7 +11,6 @@ import {
   compileCib,
   type GroupOutcome,
   hasOwner,
-  latestRevision,
   type MscsGroup,
   type MscsPolicy,
   membershipAfter,
@@ -72,7 +71,7 @@ const featureSet = "3.13.0";
 
 function newPair(policy: MscsPolicy): XmlElement {
   const nodes = policy.nodes.map(({ node, nodeId }) => element("node", { id: String(nodeId), uname: node }));
-  const cib = withItems(parseXml(newCib(compileCib(policy, latestRevision)), "cib"), "nodes", () => nodes);
+  const cib = withItems(parseXml(newCib(compileCib(policy)), "cib"), "nodes", () => nodes);
   const attributes = { ...cib.attributes, crm_feature_set: featureSet, "have-quorum": "1" };
   const scored = withPromotionScores({ ...cib, attributes }, policy);
   // Without a fence device or a watchdog, the scheduler manages no resources.

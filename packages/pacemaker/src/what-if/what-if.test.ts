@@ -7,7 +7,6 @@ import {
   compileCib,
   explain,
   type GroupOutcome,
-  latestRevision,
   type MscsGroup,
   type MscsPolicy,
   type PairState,
@@ -219,7 +218,7 @@ it("a move is a switchover, which takes dependent groups along", async () => {
 });
 
 it("a replica without a promotion score does not take over", async () => {
-  await simulateCib(compileCib(replicated, latestRevision), async (pair) => {
+  await simulateCib(compileCib(replicated), async (pair) => {
     await pair.setAttribute("master-sql.db", [10, null]);
     await pair.step();
     const state = { ...plannedState(replicated), unpromotable: [{ node: "db-2", resource: "sql/db" }] };

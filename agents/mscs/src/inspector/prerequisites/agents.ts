@@ -8,6 +8,7 @@ import {
   type MscsGroup,
   type MscsPolicy,
   primitivesOf,
+  unguardedAgent,
 } from "@bulkhead/core/mscs";
 import { thisDistribution } from "@bulkhead/runtime";
 import { installHint, type Machine } from "../machine.ts";
@@ -46,7 +47,7 @@ const drbdFix = "Install DRBD's tools with their Pacemaker agent (drbd-utils on 
 function packagedAgents(policy: MscsPolicy, { name, resources }: MscsGroup): string[] {
   const members = primitivesOf(compileCib(policy), name);
   const foreign = members
-    .map(({ agent }) => agent)
+    .map(({ agent }) => unguardedAgent(agent))
     .filter((agent) => agent.class === "ocf" && agent.provider !== "bulkhead");
   // Needed with quickMount too, because our agent delegates all but the simple case to it.
   const forDisks = resources.some(({ type }) => type === "filesystem") ? ["heartbeat/Filesystem"] : [];

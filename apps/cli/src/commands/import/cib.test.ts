@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { enrolledNames, latestRevision, type MscsPolicy } from "@bulkhead/core/mscs";
+import { enrolledNames, type MscsPolicy } from "@bulkhead/core/mscs";
 import {
   adoptCib,
   adoptSavedCib,
@@ -12,8 +12,8 @@ import {
   modelFor,
   parseXml,
   renderXml,
+  withLatestRevision,
   withOffline,
-  withRevision,
   type XmlElement,
 } from "@bulkhead/pacemaker";
 import { missingPrograms } from "@bulkhead/runtime/machine";
@@ -185,7 +185,7 @@ describe("the agent's write", () => {
   });
 
   it("keeps secrets, operations, commands and constraints, also in the latest revision", () => {
-    const raised = withRevision(adopted, policy, latestRevision);
+    const raised = withLatestRevision(adopted, policy);
     expect(renderXml(raised)).toContain('provider="bulkhead" type="filesystem"');
     for (const live of [adopted, raised, written(raised, policy)]) {
       const xml = renderXml(live);

@@ -5,10 +5,9 @@
 
 import { getOwn } from "../../fleet/records.ts";
 import { type CibModel, primitivesOf } from "../pacemaker/cib-model.ts";
-import { compileCib, ownedIds } from "../pacemaker/compile-cib.ts";
+import { ownedIds } from "../pacemaker/compile-cib.ts";
 import { decompile } from "../pacemaker/decompile-cib.ts";
-import { modelRevision } from "../pacemaker/revision.ts";
-import { readTrials } from "../pacemaker/trial.ts";
+import { recordedModel } from "../pacemaker/revision.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
 
 /**
@@ -19,11 +18,7 @@ import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
 export function withDrift(
   policy: MscsPolicy,
   live: CibModel,
-  written = compileCib(
-    policy,
-    modelRevision(live),
-    readTrials((name) => getOwn(live.properties, name)),
-  ),
+  written = recordedModel(policy, (name) => getOwn(live.properties, name)),
 ): MscsPolicy {
   const origin = { ...policy, nodes: policy.nodes.map(({ node }) => node) };
   const owned = new Set(ownedIds(written));

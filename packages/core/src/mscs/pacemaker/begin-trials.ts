@@ -7,7 +7,6 @@ import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
 import { type CibModel, primitivesOf, resourceId } from "./cib-model.ts";
 import { compileCib } from "./compile-cib.ts";
 import { startSequence } from "./compile-group.ts";
-import { latestRevision } from "./revision.ts";
 import type { Trials } from "./trial.ts";
 
 /** The pair's configuration before a policy is written. */
@@ -45,7 +44,7 @@ export function trialsAfter(policy: MscsPolicy, former: FormerConfiguration): Tr
 
 /** The resources that `policy` adds, and those that are still isolated. Clones have no trial. */
 export function newResources(policy: MscsPolicy, former: FormerConfiguration): NewResource[] {
-  const compiled = compileCib(policy, latestRevision);
+  const compiled = compileCib(policy);
   return policy.groups.flatMap((group) => {
     const idOf = (name: string) => resourceId(group.name, name, policy.engine);
     const old = primitivesOf(former.model, group.name).filter(

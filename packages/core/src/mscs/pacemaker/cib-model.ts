@@ -21,10 +21,10 @@ export interface CibModel {
   colocations: CibColocation[];
   /** Scripts that Pacemaker runs when an event occurs. */
   alerts: CibAlert[];
-  /** This and `failureBans` are absent before revision 2, because released digests must not change. */
+  /** This and `failureBans` are absent before revision 2. */
   gates?: CibGate[];
   failureBans?: CibFailureBan[];
-  /** This and `rules` are absent while they are empty, for the same reason. */
+  /** This and `rules` are absent while they are empty, because the digest must not change. */
   clones?: CibClone[];
   rules?: CibRule[];
   /** Existing resources and constraints are changed only where they differ from the model. */

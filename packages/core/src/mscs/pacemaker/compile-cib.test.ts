@@ -84,5 +84,10 @@ it("lists everything that it owns", () => {
     "sql",
     "sql-prefers-db-1",
     "sql-prefers-db-2",
+    "sql.ip.gate",
+    "sql.ip.gate.after.sql.db",
+    "sql.ip.gate.after.sql.disk",
+    "sql.ip.gate.after.sql.ip",
+    "sql.ip.gate.with",
   ]);
 });

@@ -18,10 +18,9 @@ import { compileClones, hasMembers } from "./compile-clone.ts";
 import { fenceDevices, fenceLevels, fenceTimeoutS, selfFencingBans } from "./compile-fencing.ts";
 import { gateOrders, withGates } from "./compile-gates.ts";
 import { compileGateways } from "./compile-gateways.ts";
-import { antiAffinities, compileGroup, orderingConstraints } from "./compile-group.ts";
+import { antiAffinities, compileGroup, type GroupOptions, orderingConstraints } from "./compile-group.ts";
 import { compileLinks } from "./compile-links.ts";
 import { groupLocations, primaryRules } from "./compile-primaries.ts";
-import { revisionProperty } from "./revision.ts";
 import { failureBan, noTrials, type Trials, trialProperties } from "./trial.ts";
 
 export { failsBackImmediately, possibleOwnersOf } from "./compile-group.ts";
@@ -41,15 +40,20 @@ const alert: CibAlert = {
 };
 
 /**
- * Compiles the whole policy for a CIB revision (revision.ts). Throws on invalid dependencies, which the
- * planner rejects first (R26).
+ * Both agents of a pair must compile a policy to the same model, down to the order of its keys, even if their
+ * versions differ. Any change of the result therefore needs a new revision (docs/internals/decisions/0016).
  */
-export function compileCib(policy: MscsPolicy, revision = 0, recorded: Trials = noTrials): CibModel {
-  return withWitnessArbiter(compileRevision(policy, revision, recorded), policy);
+export const latestRevision = 3;
+
+/** The cluster property that stores the revision. */
+export const revisionProperty = "bulkhead-revision";
+
+/** Throws on invalid dependencies, which the planner rejects first (R26). */
+export function compileCib(policy: MscsPolicy, trials: Trials = noTrials): CibModel {
+  return withWitnessArbiter(compileWithGates(policy, trials), policy);
 }
 
-function compileRevision(policy: MscsPolicy, revision: number, recorded: Trials): CibModel {
-  if (revision < 2) return compileModel(policy, revision, noTrials);
+function compileWithGates(policy: MscsPolicy, recorded: Trials): CibModel {
   const ids = policy.groups.flatMap((group) =>
     group.resources
       .filter((resource) => !isCloned(resource))
@@ -57,7 +61,7 @@ function compileRevision(policy: MscsPolicy, revision: number, recorded: Trials)
   );
   const onTrial = ids.filter((id) => recorded.isolated.includes(id));
   const essential = ids.filter((id) => recorded.essential.includes(id));
-  const model = compileModel(policy, revision, { isolated: onTrial, essential });
+  const model = compileBase(policy, { trials: { isolated: onTrial, essential } });
   // Without a threshold, an essential resource is never given up.
   const needsBan = ({ id, meta }: CibPrimitive) =>
     onTrial.includes(id) || (essential.includes(id) && "migration-threshold" in meta);
@@ -76,12 +80,11 @@ function compileRevision(policy: MscsPolicy, revision: number, recorded: Trials)
   };
 }
 
-function compileModel(policy: MscsPolicy, revision: number, trials: Trials): CibModel {
-  const target = { engine: policy.engine, revision, trials };
-  const noted = {
-    ...(revision === 0 ? {} : { [revisionProperty]: String(revision) }),
-    ...trialProperties(trials),
-  };
+/** The model without its gates, failure bans and arbiter. */
+export function compileBase(policy: MscsPolicy, options: GroupOptions): CibModel {
+  const { trials } = options;
+  const target = { ...options, engine: policy.engine };
+  const noted = { [revisionProperty]: String(latestRevision), ...trialProperties(trials) };
   const links = compileLinks(policy, trials);
   const gateways = policy.groups.flatMap((group) => compileGateways(group, policy.engine));
   const clones = [
@@ -116,11 +119,11 @@ function compileModel(policy: MscsPolicy, revision: number, trials: Trials): Cib
       alerts: [],
       ...(policy.keepSettings && { keepsSettings: true }),
     };
-  const levels = fenceLevels(policy, revision);
+  const levels = fenceLevels(policy);
   return {
-    properties: { ...clusterProperties(policy, revision), ...noted },
+    properties: { ...clusterProperties(policy), ...noted },
     resourceDefaults: { "resource-stickiness": String(stickiness) },
-    fencing: fenceDevices(policy, revision),
+    fencing: fenceDevices(policy),
     ...(levels.length === 0 ? {} : { fenceLevels: levels }),
     ...groups,
     locations: [...owners, ...selfFencingBans(policy)],
@@ -145,14 +148,15 @@ export function ownedIds(model: CibModel): string[] {
     .sort();
 }
 
-function clusterProperties(policy: MscsPolicy, revision: number): Record<string, string> {
+function clusterProperties(policy: MscsPolicy): Record<string, string> {
   const [enabled, timeout] = [String(policy.fencing !== null), `${fenceTimeoutS(policy)}s`];
   return {
     "stonith-enabled": enabled,
     "stonith-timeout": timeout,
     // Pacemaker 3.0.2 renamed these, and warns about the old names unless the new ones are set. Older
     // versions ignore them.
-    ...(revision >= 1 ? { "fencing-enabled": enabled, "fencing-timeout": timeout } : {}),
+    "fencing-enabled": enabled,
+    "fencing-timeout": timeout,
     "no-quorum-policy": "stop",
     // Treat a failed start like any other failure: retry on the same node, up to the threshold.
     "start-failure-is-fatal": "false",

@@ -47,7 +47,6 @@ export function clonedResources(group: MscsGroup): MscsResource[] {
   return group.resources.some(isCloned) ? startSequence(group).filter(isCloned) : [];
 }
 
-/** A clone has the same resource agent in every CIB revision, so raising that needs no hold. */
 export function compileClones(group: MscsGroup, engine: Engine): CibClone[] {
   return clonedResources(group).map((resource) => {
     const { id, isPromotable, isSingle } = clonePart(group.name, resource, engine);

@@ -1,5 +1,5 @@
-/** Fence devices in the current revision, and unchanged in the revision of released agents. */
 import { expect, it } from "vitest";
+import { fenceOrder } from "../fencing/devices.ts";
 import { watchdogOf } from "../fencing/watchdog.ts";
 import { samplePair } from "../testing/sample.ts";
 import { limitSeconds } from "../time-limits.ts";
@@ -9,11 +9,11 @@ import { fenceDevices, fenceLevels } from "./compile-fencing.ts";
 const using = (parameters: Record<string, string>) => ({
   fencing: { agent: "fence_apc", parameters, nodes: {} },
 });
-const values = (name: string, change: Partial<MscsPolicy>, revision = 1) =>
-  fenceDevices(samplePair(change), revision).map(({ attributes }) => attributes[name]);
+const values = (name: string, change: Partial<MscsPolicy>) =>
+  fenceDevices(samplePair(change)).map(({ attributes }) => attributes[name]);
 
 it("never restarts or disables a failing device", () => {
-  const [device] = fenceDevices(samplePair(), 1);
+  const [device] = fenceDevices(samplePair());
   expect(device?.operations.map(({ name, onFail }) => `${name} ${onFail}`)).toEqual([
     "start ignore",
     "monitor ignore",
@@ -36,13 +36,6 @@ it("gives the first node a head start only if there is no witness and no configu
   ]);
 });
 
-it("compiles revision 0 as released agents do", () => {
-  const [device] = fenceDevices(samplePair({ witness: null, ...using({ port: "7" }) }), 0);
-  expect(JSON.stringify([device?.attributes, device?.operations])).toBe(
-    '[{"pcmk_host_list":"db-1","pcmk_host_check":"static-list","port":"7"},[{"name":"monitor","intervalS":60,"timeoutS":30}]]',
-  );
-});
-
 const chain = (count: number, watchdog: boolean, parameters: Record<string, string> = {}) => ({
   fencing: {
     ...using(parameters).fencing,
@@ -54,10 +47,10 @@ const chain = (count: number, watchdog: boolean, parameters: Record<string, stri
 it.each([
   { name: "no time limit", change: chain(2, true) },
   { name: "no watchdog", change: chain(2, false, { pcmk_reboot_timeout: "10s" }) },
-])("keeps the released fencing of a pair with $name", ({ change }) => {
+])("repeats no fence level in a pair with $name", ({ change }) => {
   const policy = samplePair(change);
-  expect(fenceDevices(policy, 3)).toEqual(fenceDevices(policy, 2));
-  expect(fenceLevels(policy, 3)).toEqual(fenceLevels(policy, 2));
+  const order = fenceLevels(policy).flatMap(({ target, device }) => (target === "db-1" ? device : []));
+  expect(order).toEqual(fenceOrder(policy.fencing, "db-1"));
 });
 
 it.each([1000, 3000, 5000, 5001, 20_000, 30_000])(
@@ -67,8 +60,8 @@ it.each([1000, 3000, 5000, 5001, 20_000, 30_000])(
       const limit = { pcmk_reboot_timeout: `${limitSeconds("fenceAttempt", tokenMs)}s` };
       const policy = samplePair({ ...chain(count, true, limit), tokenMs });
       const waitS = watchdogOf(policy)?.waitS ?? Number.NaN;
-      const devices = fenceDevices(policy, 3);
-      const order = fenceLevels(policy, 3).flatMap(({ target, device }) => (target === "db-1" ? device : []));
+      const devices = fenceDevices(policy);
+      const order = fenceLevels(policy).flatMap(({ target, device }) => (target === "db-1" ? device : []));
       const total = (ids: Iterable<string>) =>
         [...ids]
           .flatMap((id) => devices.filter((device) => device.id === id))

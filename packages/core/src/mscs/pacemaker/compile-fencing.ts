@@ -35,48 +35,35 @@ export function favoredNode({ engine, witness, fencing, nodes }: MscsPolicy): st
   return sets.some((set) => delayParameters.some((name) => name in set)) ? null : nodes[0].node;
 }
 
-export function fenceDevices(policy: MscsPolicy, revision: number): CibPrimitive[] {
+export function fenceDevices(policy: MscsPolicy): CibPrimitive[] {
   return eachDevice(policy).map(({ id, node, device }) => {
-    const primitive: CibPrimitive = {
+    const timeoutS = limitSeconds("deviceCheck", policy.tokenMs);
+    const attributes = deviceAttributes(device, node);
+    const hostArgument = configuredHostArgument(attributes);
+    return {
       id,
       agent: { class: "stonith", provider: null, type: device.agent },
       attributes: {
-        pcmk_host_list: node,
-        pcmk_host_check: "static-list",
-        ...fenceParameters(device, node),
+        // Despite its name, this counts attempts rather than retries.
+        pcmk_monitor_retries: "1",
+        ...(hostArgument === null ? {} : { pcmk_host_argument: hostArgument }),
+        ...(node === favoredNode(policy) ? { pcmk_delay_base: headStart } : {}),
+        ...attributes,
       },
       meta: {},
-      operations: [{ name: "monitor", intervalS: 60, timeoutS: 30 }],
+      // Pacemaker would restart a failed device without a pause, and a wrong password would lock the board. A
+      // failure threshold would disable the device for fencing too. With failures ignored it stays usable, logs in
+      // once a minute, and recovers with its next check.
+      operations: [
+        { name: "start", intervalS: 0, timeoutS, onFail: "ignore" },
+        { name: "monitor", intervalS: 60, timeoutS, onFail: "ignore" },
+      ],
     };
-    return revision >= 1
-      ? withRevisionChanges(primitive, node === favoredNode(policy), policy.tokenMs)
-      : primitive;
   });
 }
 
-/**
- * Pacemaker would restart a failed device without a pause, and a wrong password would lock the board. A
- * failure threshold would disable the device for fencing too. With failures ignored it stays usable, logs in
- * once a minute, and recovers with its next check.
- */
-function withRevisionChanges(device: CibPrimitive, isFavored: boolean, tokenMs: number): CibPrimitive {
-  const timeoutS = limitSeconds("deviceCheck", tokenMs);
-  const hostArgument = configuredHostArgument(device.attributes);
-  return {
-    ...device,
-    attributes: {
-      // Despite its name, this counts attempts rather than retries.
-      pcmk_monitor_retries: "1",
-      ...(hostArgument === null ? {} : { pcmk_host_argument: hostArgument }),
-      ...(isFavored ? { pcmk_delay_base: headStart } : {}),
-      ...device.attributes,
-    },
-    operations: [{ name: "start" as const, intervalS: 0 }, ...device.operations].map((operation) => ({
-      ...operation,
-      timeoutS,
-      onFail: "ignore",
-    })),
-  };
+export function deviceAttributes(device: FenceDevice, node: string): Record<string, string> {
+  return { pcmk_host_list: node, pcmk_host_check: "static-list", ...fenceParameters(device, node) };
 }
 
 /** Prevents a node from running its own fence devices. */
@@ -90,9 +77,9 @@ export function selfFencingBans(policy: MscsPolicy): CibLocation[] {
 }
 
 /** Empty if there is only one way to fence a node. */
-export function fenceLevels(policy: MscsPolicy, revision: number): CibFenceLevel[] {
+export function fenceLevels(policy: MscsPolicy, orderOf = paddedOrder): CibFenceLevel[] {
   return policy.nodes.flatMap(({ node }) => {
-    const order = revision >= 3 ? paddedOrder(policy, node) : fenceOrder(policy.fencing, node);
+    const order = orderOf(policy, node);
     return (order.length < 2 ? [] : order).map((device, at) => ({
       id: `fence.level-${at + 1}.${node}`,
       target: node,
@@ -121,7 +108,10 @@ export function fenceTimeoutS(policy: MscsPolicy): number {
   return Math.max(60, 6 * (watchdogOf(policy)?.waitS ?? 0));
 }
 
-function eachDevice({ fencing, nodes }: MscsPolicy): { id: string; node: string; device: FenceDevice }[] {
+export function eachDevice({
+  fencing,
+  nodes,
+}: MscsPolicy): { id: string; node: string; device: FenceDevice }[] {
   return fenceDevicesOf(fencing).flatMap((device, index) =>
     nodes.map(({ node }) => ({ id: fenceDeviceId(node, index), node, device })),
   );

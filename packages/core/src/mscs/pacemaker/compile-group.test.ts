@@ -111,7 +111,7 @@ it("uses different intervals for the quick and the thorough monitor", () => {
   const checks = (looksAliveS: number | null, isAliveS: number | null) =>
     member({ ...sampleCommon("disk"), looksAliveS, isAliveS, ...disk })?.operations.slice(2);
   expect(checks(null, null)).toEqual([
-    { name: "monitor", intervalS: 10, timeoutS: 40 },
+    { name: "monitor", intervalS: 2, timeoutS: 40 },
     { name: "monitor", intervalS: 60, timeoutS: 40, checkLevel: 10 },
   ]);
   expect(checks(30, 30)?.map(({ intervalS }) => intervalS)).toEqual([30, 31]);

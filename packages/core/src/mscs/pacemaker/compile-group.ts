@@ -13,8 +13,8 @@ import {
   resourceId,
 } from "./cib-model.ts";
 import { compileResource } from "./compile-resource.ts";
-import { latestRevision } from "./revision.ts";
-import { isolatedPrimitive, noTrials, type Trials, withoutFencing, withoutResources } from "./trial.ts";
+import { guardedAgent } from "./guarded-agents.ts";
+import { isolatedPrimitive, type Trials, withoutFencing, withoutResources } from "./trial.ts";
 
 /** Score of the first preferred owner. Each following owner gets half of the previous score. */
 const firstOwnerScore = 100;
@@ -36,15 +36,20 @@ export const priorities: Readonly<Record<GroupPriority, number>> = {
   noAutoStart: 0,
 };
 
-/** The pair's origin, its CIB revision (default 0), and its resources on trial. */
-type CompileTarget = Pick<MscsPolicy, "engine"> & { revision?: number; trials?: Trials };
+export interface GroupOptions {
+  trials: Trials;
+  /** Disks and NFS shares keep their stock agents and their place in the group, as when a cluster is adopted. */
+  keepsStockAgents?: true;
+}
+
+type GroupContext = GroupOptions & Pick<MscsPolicy, "engine">;
 
 /**
  * Throws on invalid dependencies, which the planner rejects first (R26). `stickiness` is the score that keeps
  * a group on its node.
  */
-export function compileGroup(target: CompileTarget, group: MscsGroup, stickiness: number): CibGroup {
-  const { engine, revision = 0, trials = noTrials } = target;
+export function compileGroup(target: GroupContext, group: MscsGroup, stickiness: number): CibGroup {
+  const { engine, trials, keepsStockAgents } = target;
   const ordered = memberSequence(target, group);
   const movesGroup = (resource: MscsResource) =>
     isCritical(resource) && !trials.isolated.includes(resourceId(group.name, resource.name, engine));
@@ -59,12 +64,12 @@ export function compileGroup(target: CompileTarget, group: MscsGroup, stickiness
     startsOffline: group.priority === "noAutoStart",
     members: ordered.map((resource, index) => {
       const id = resourceId(group.name, resource.name, engine);
-      const member = compileResource(id, resource, {
+      const stock = compileResource(id, resource, {
         group,
         engine,
-        revision,
         mayStayStopped: index > 0 && !ordered.slice(index + 1).some(movesGroup),
       });
+      const member = keepsStockAgents ? stock : { ...stock, agent: guardedAgent(stock.agent) };
       if (trials.isolated.includes(id)) return isolatedPrimitive(member, resource);
       return trials.essential.includes(id) ? withoutFencing(member, resource) : member;
     }),
@@ -76,7 +81,7 @@ export function compileGroup(target: CompileTarget, group: MscsGroup, stickiness
  * no other member.
  */
 function memberSequence(
-  { engine, revision = 0, trials = noTrials }: CompileTarget,
+  { engine, trials, keepsStockAgents }: GroupContext,
   whole: MscsGroup,
 ): MscsResource[] {
   const clones = whole.resources.filter(isCloned).map(({ name }) => name);
@@ -84,9 +89,10 @@ function memberSequence(
   const isolated = group.resources
     .map(({ name }) => name)
     .filter((name) => trials.isolated.includes(resourceId(group.name, name, engine)));
-  if (isolated.length === 0) return startSequence(group, revision);
+  if (keepsStockAgents) return dependencySequence(group);
+  if (isolated.length === 0) return startSequence(group);
   return [
-    ...startSequence(withoutResources(group, isolated), revision),
+    ...startSequence(withoutResources(group, isolated)),
     ...orderByDependency(group.name, group.resources).ordered.filter(({ name }) => isolated.includes(name)),
   ];
 }
@@ -95,7 +101,7 @@ function memberSequence(
  * One ordering constraint per dependency, for a group that cannot start as a single sequence
  * (docs/internals/decisions/0009).
  */
-export function orderingConstraints(target: CompileTarget, group: MscsGroup): CibOrder[] {
+export function orderingConstraints(target: GroupContext, group: MscsGroup): CibOrder[] {
   const { engine } = target;
   const ordered = memberSequence(target, group);
   if (isSequenceSufficient(ordered)) return [];
@@ -196,13 +202,16 @@ export function failsBackImmediately(group: MscsGroup): boolean {
  * start as late as possible, because everything after them in the sequence stops when they do. Throws on
  * dependencies that violate R26.
  */
-export function startSequence(group: MscsGroup, revision = latestRevision): MscsResource[] {
-  const { resources } = revision === 0 ? group : sharesBeforeAddresses(group);
+export function startSequence(group: MscsGroup): MscsResource[] {
+  return dependencySequence(sharesBeforeAddresses(group));
+}
+
+function dependencySequence({ name, resources }: MscsGroup): MscsResource[] {
   const criticalFirst = [
     ...resources.filter(isCritical),
     ...resources.filter((resource) => !isCritical(resource)),
   ];
-  const { ordered, refusals } = orderByDependency(group.name, criticalFirst);
+  const { ordered, refusals } = orderByDependency(name, criticalFirst);
   if (refusals[0] !== undefined) throw new Error(render(refusals[0]).message);
   return ordered;
 }

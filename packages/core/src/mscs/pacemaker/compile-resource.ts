@@ -4,11 +4,10 @@
  */
 
 import { runsOf } from "../resources/runs.ts";
-import { type ResourceTypeName, resourceType } from "../resources/types.ts";
+import { resourceType } from "../resources/types.ts";
 import type { MscsResource } from "../types.ts";
 import type { CibOperation, CibPrimitive } from "./cib-model.ts";
 import { type AgentContext, agentOf } from "./compile-agent.ts";
-import { guardedAgent } from "./guarded-agents.ts";
 
 /** Pacemaker needs about this long to restart a failed resource, so shorter delays are not configured. */
 const implicitDelayMs = 500;
@@ -19,24 +18,15 @@ const implicitDelayMs = 500;
  */
 interface ResourceContext extends AgentContext {
   mayStayStopped: boolean;
-  /** The CIB revision (revision.ts); default 0. */
-  revision?: number;
 }
 
 /** `id` is the CIB ID. */
 export function compileResource(id: string, resource: MscsResource, context: ResourceContext): CibPrimitive {
   const meta = restartMeta(resource, context.mayStayStopped);
   const { agent, attributes } = agentOf(resource, context);
-  const { revision = 0 } = context;
-  const used = revision === 0 ? agent : guardedAgent(agent);
-  const usual = operations(resource, revision);
+  const usual = operations(resource);
   const adjusted = resourceType(resource.type).operations?.(usual, resource) ?? usual;
-  return { id, meta, agent: used, attributes, operations: adjusted };
-}
-
-/** Disks were checked every 10 s in CIB revision 0. */
-export function defaultLooksAliveS(type: ResourceTypeName, revision: number): number {
-  return type === "filesystem" && revision === 0 ? 10 : resourceType(type).defaults.looksAliveS;
+  return { id, meta, agent, attributes, operations: adjusted };
 }
 
 /**
@@ -56,7 +46,7 @@ function restartMeta({ restart, retryAfterS }: MscsResource, mayEnd: boolean): R
   return mayEnd ? { ...threshold, ...period, critical: "false" } : period;
 }
 
-function operations(resource: MscsResource, revision: number): CibOperation[] {
+function operations(resource: MscsResource): CibOperation[] {
   const { defaults } = resourceType(resource.type);
   const pendingS = resource.pendingTimeoutS ?? defaults.pendingTimeoutS;
   const isLeft = resource.restart.action === "none";
@@ -64,7 +54,7 @@ function operations(resource: MscsResource, revision: number): CibOperation[] {
   const { delayMs } = resource.restart;
   const delay = delayMs > implicitDelayMs ? { startDelayMs: delayMs } : {};
   const isReplicated = runsOf(resource) === "replicated";
-  const checks = monitors(resource, revision);
+  const checks = monitors(resource);
   const roleChanges: CibOperation[] = [
     { name: "promote", intervalS: 0, timeoutS: pendingS, ...failure },
     { name: "demote", intervalS: 0, timeoutS: pendingS },
@@ -94,9 +84,9 @@ function forBothRoles(checks: readonly CibOperation[]): CibOperation[] {
  * The LooksAlive monitor and, if the type has one, IsAlive. Pacemaker identifies monitors by interval, so
  * equal intervals are offset by 1 s.
  */
-function monitors(resource: MscsResource, revision: number): CibOperation[] {
+function monitors(resource: MscsResource): CibOperation[] {
   const { defaults, isAliveLevel, monitorTimeoutS: timeoutS } = resourceType(resource.type);
-  const looksS = resource.looksAliveS ?? defaultLooksAliveS(resource.type, revision);
+  const looksS = resource.looksAliveS ?? defaults.looksAliveS;
   const isS = resource.isAliveS ?? defaults.isAliveS;
   const cheap: CibOperation = { name: "monitor", intervalS: looksS, timeoutS };
   if (isAliveLevel === null || isS === null) return [cheap];

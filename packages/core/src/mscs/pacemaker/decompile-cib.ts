@@ -31,7 +31,6 @@ import {
 } from "./decompile-links.ts";
 import { commonOf } from "./decompile-resource.ts";
 import { agentName } from "./guarded-agents.ts";
-import { modelRevision } from "./revision.ts";
 
 export interface Decompiled {
   groups: MscsGroup[];
@@ -103,7 +102,7 @@ function readResources(
     }
     const { type } = settings;
     const keptMeta = isKept ? effectiveMeta(primitive, parent.meta, model) : null;
-    const common = commonOf(primitive, { name, type, engine, revision: modelRevision(model), keptMeta });
+    const common = commonOf(primitive, { name, type, engine, keptMeta });
     const placed =
       "primitive" in parent
         ? cloneFieldsOf(parent, type)

@@ -4,7 +4,6 @@ import { defaultRestart, defaultRetryAfterS, type Restart } from "../resource-fi
 import { type ResourceTypeName, resourceType } from "../resources/types.ts";
 import type { MscsPolicy, ResourceCommon } from "../types.ts";
 import type { CibOperation, CibPrimitive } from "./cib-model.ts";
-import { defaultLooksAliveS } from "./compile-resource.ts";
 import { failureHandling, keptRestart } from "./decompile-kept.ts";
 import { parsePacemakerDuration } from "./duration.ts";
 
@@ -12,7 +11,6 @@ interface ResourceOrigin {
   name: string;
   type: ResourceTypeName;
   engine: MscsPolicy["engine"];
-  revision: number;
   /** For a primitive that an admin wrote: its meta attributes, including inherited ones. */
   keptMeta: Readonly<Record<string, string>> | null;
 }
@@ -51,7 +49,7 @@ export function timingOf({ operations }: CibPrimitive): Timing {
  * default.
  */
 export function commonOf(primitive: CibPrimitive, origin: ResourceOrigin): ResourceCommon {
-  const { name, type, engine, revision, keptMeta } = origin;
+  const { name, type, engine, keptMeta } = origin;
   const { defaults, isAliveLevel } = resourceType(type);
   const { pendingTimeoutS, delayMs, looksAlive, isAlive, isBlocking } = timingOf(primitive);
   const handling = keptMeta === null ? restartOf(primitive, engine) : keptRestart(keptMeta);
@@ -60,9 +58,8 @@ export function commonOf(primitive: CibPrimitive, origin: ResourceOrigin): Resou
     : { ...handling, delayMs };
   const isFinal =
     keptMeta === null ? hasNoRetry(primitive, engine) : failureHandling(keptMeta).periodS === null;
-  // A kept interval must not follow the default, which differs between CIB revisions.
-  const isStable = keptMeta === null || defaultLooksAliveS(type, 0) === defaults.looksAliveS;
-  const usualLooksS = isStable ? defaultLooksAliveS(type, revision) : null;
+  // An adopted disk keeps its interval, because the default is another one while it has the stock agent.
+  const usualLooksS = keptMeta !== null && type === "filesystem" ? null : defaults.looksAliveS;
   const thorough = isAliveLevel === null ? undefined : isAlive;
   return {
     name,

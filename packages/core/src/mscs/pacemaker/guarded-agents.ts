@@ -1,6 +1,6 @@
 /**
  * The stock `Filesystem` and `exportfs` agents can report a successful stop while the kernel still uses the
- * disk. Since CIB revision 1, Bulkhead replaces them in every group with its own agents, which take the same
+ * disk. Bulkhead replaces them in every group with its own agents, which take the same
  * parameters. Policies and views keep the stock names.
  */
 import type { CibPrimitive } from "./cib-model.ts";

@@ -7,7 +7,7 @@ import { resourceType } from "./types.ts";
 const types = { disk: "filesystem", ip: "ipAddress", name: "networkName", nfs: "nfsShare", smb: "smbShare" };
 
 /** `dependencies` is keyed by resource, in file order. Each name starts with the key of its type. */
-function started(dependencies: Record<string, string[]>, revision = 1) {
+function started(dependencies: Record<string, string[]>) {
   const resources = Object.entries(dependencies).map(([name, dependsOn]) => {
     const type = types[name.replace(/\d$/, "") as keyof typeof types];
     return {
@@ -17,18 +17,14 @@ function started(dependencies: Record<string, string[]>, revision = 1) {
       ip: "ip",
     } as MscsResource;
   });
-  const { groups, orders } = compileCib(
-    samplePair({ groups: [sampleGroup({ name: "g", resources })] }),
-    revision,
-  );
+  const { groups, orders } = compileCib(samplePair({ groups: [sampleGroup({ name: "g", resources })] }));
   const line = groups[0]?.members.map(({ id }) => id.slice(2)).join(" ");
   return { line, orders: orders.map(({ first, next }) => `${first.slice(2)}<${next.slice(2)}`) };
 }
 
-it("starts an address after its NFS share, except with released agents", () => {
+it("starts an address after its NFS share", () => {
   const usual = { disk: [], ip: [], nfs: ["disk", "ip"] };
   expect(started(usual)).toEqual({ line: "disk nfs ip", orders: [] });
-  expect(started(usual, 0)).toEqual({ line: "disk ip nfs", orders: [] });
   expect(started({ disk: [], nfs: ["disk"], ip: ["nfs"] })).toEqual(started(usual));
 });
 

@@ -7,7 +7,6 @@ import {
   exampleSettings,
   groupsStoppedByDrain,
   judgeProtection,
-  latestRevision,
   type MscsGroup,
   type MscsPolicy,
   type MscsResource,
@@ -140,7 +139,7 @@ it("lets a drain stop the replica's address, but no other group that stays apart
 });
 
 it("reads the field back from the CIB", () => {
-  const model = compileCib(unfenced(sql, cache), latestRevision);
+  const model = compileCib(unfenced(sql, cache));
   const { groups } = decompile(model, { engine: "made", nodes: ["db-1", "db-2"] });
   expect(groups.map(({ waitForFencing }) => waitForFencing)).toEqual([undefined, false]);
 });

@@ -3,7 +3,6 @@ import { defineMessages, formatList } from "../../fleet/index.ts";
 import {
   compileCib,
   isCloned,
-  latestRevision,
   type MscsPolicy,
   type MscsResource,
   type NewResource,
@@ -75,7 +74,7 @@ function addsResources(before: MscsPolicy, after: MscsPolicy): boolean {
 }
 
 function pairWarnings(before: MscsPolicy, after: MscsPolicy, { nodes }: Inventory): RefusalMessage[] {
-  const model = compileCib(before, latestRevision);
+  const model = compileCib(before);
   const added = newResources(after, { model, trials: noTrials, isOffline: () => false });
   const outdated = nodes
     .filter(

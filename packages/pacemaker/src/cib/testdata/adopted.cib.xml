@@ -2,8 +2,9 @@
   <configuration>
     <crm_config>
       <cluster_property_set id="bulkhead-options">
-        <nvpair id="bulkhead-options-bulkhead-objects" name="bulkhead-objects" value="files files-prefers-db-1 files-prefers-db-2 files.name-after-ip files.nfs-after-disk files.nfs-after-ip files.print-after-disk files.print-after-ip files.smb-after-disk files.smb-after-ip"/>
-        <nvpair id="bulkhead-options-bulkhead-digest" name="bulkhead-digest" value="2917e33e3210e573"/>
+        <nvpair id="bulkhead-options-bulkhead-revision" name="bulkhead-revision" value="3"/>
+        <nvpair id="bulkhead-options-bulkhead-objects" name="bulkhead-objects" value="files files-prefers-db-1 files-prefers-db-2 files.ip-after-nfs files.name-after-ip files.nfs-after-disk files.print-after-disk files.print-after-ip files.smb-after-disk files.smb-after-ip"/>
+        <nvpair id="bulkhead-options-bulkhead-digest" name="bulkhead-digest" value="eea5b0c46e949d8a"/>
       </cluster_property_set>
     </crm_config>
     <nodes/>
@@ -25,7 +26,7 @@
           <nvpair id="files-meta-priority" name="priority" value="3000"/>
           <nvpair id="files-meta-ordered" name="ordered" value="false"/>
         </meta_attributes>
-        <primitive id="disk" class="ocf" provider="heartbeat" type="Filesystem">
+        <primitive id="disk" class="ocf" provider="bulkhead" type="filesystem">
           <instance_attributes id="disk-params">
             <nvpair id="disk-params-device" name="device" value="/dev/sdc1"/>
             <nvpair id="disk-params-directory" name="directory" value="/srv/files"/>
@@ -39,12 +40,29 @@
           <operations>
             <op id="disk-start-0" name="start" interval="0s" timeout="60s"/>
             <op id="disk-stop-0" name="stop" interval="0s" timeout="60s"/>
-            <op id="disk-monitor-10" name="monitor" interval="10s" timeout="40s"/>
+            <op id="disk-monitor-2" name="monitor" interval="2s" timeout="40s"/>
             <op id="disk-monitor-120" name="monitor" interval="120s" timeout="40s">
               <instance_attributes id="disk-monitor-120-params">
                 <nvpair id="disk-monitor-120-params-OCF_CHECK_LEVEL" name="OCF_CHECK_LEVEL" value="10"/>
               </instance_attributes>
             </op>
+          </operations>
+        </primitive>
+        <primitive id="nfs" class="ocf" provider="bulkhead" type="nfs-share">
+          <instance_attributes id="nfs-params">
+            <nvpair id="nfs-params-directory" name="directory" value="/srv/files/nfs"/>
+            <nvpair id="nfs-params-clientspec" name="clientspec" value="10.77.0.0/24"/>
+            <nvpair id="nfs-params-options" name="options" value="rw,sync"/>
+            <nvpair id="nfs-params-fsid" name="fsid" value="7"/>
+          </instance_attributes>
+          <meta_attributes id="nfs-meta">
+            <nvpair id="nfs-meta-migration-threshold" name="migration-threshold" value="4"/>
+            <nvpair id="nfs-meta-failure-timeout" name="failure-timeout" value="900s"/>
+          </meta_attributes>
+          <operations>
+            <op id="nfs-start-0" name="start" interval="0s" timeout="120s"/>
+            <op id="nfs-stop-0" name="stop" interval="0s" timeout="120s"/>
+            <op id="nfs-monitor-10" name="monitor" interval="10s" timeout="20s"/>
           </operations>
         </primitive>
         <primitive id="ip" class="ocf" provider="heartbeat" type="IPaddr2">
@@ -61,23 +79,6 @@
             <op id="ip-start-0" name="start" interval="0s" timeout="20s"/>
             <op id="ip-stop-0" name="stop" interval="0s" timeout="20s"/>
             <op id="ip-monitor-1" name="monitor" interval="1s" timeout="20s"/>
-          </operations>
-        </primitive>
-        <primitive id="nfs" class="ocf" provider="heartbeat" type="exportfs">
-          <instance_attributes id="nfs-params">
-            <nvpair id="nfs-params-directory" name="directory" value="/srv/files/nfs"/>
-            <nvpair id="nfs-params-clientspec" name="clientspec" value="10.77.0.0/24"/>
-            <nvpair id="nfs-params-options" name="options" value="rw,sync"/>
-            <nvpair id="nfs-params-fsid" name="fsid" value="7"/>
-          </instance_attributes>
-          <meta_attributes id="nfs-meta">
-            <nvpair id="nfs-meta-migration-threshold" name="migration-threshold" value="4"/>
-            <nvpair id="nfs-meta-failure-timeout" name="failure-timeout" value="900s"/>
-          </meta_attributes>
-          <operations>
-            <op id="nfs-start-0" name="start" interval="0s" timeout="120s"/>
-            <op id="nfs-stop-0" name="stop" interval="0s" timeout="120s"/>
-            <op id="nfs-monitor-10" name="monitor" interval="10s" timeout="20s"/>
           </operations>
         </primitive>
         <primitive id="smb" class="ocf" provider="heartbeat" type="smb-share">
@@ -141,7 +142,7 @@
       <rsc_location id="files-prefers-db-2" rsc="files" node="db-2" score="100"/>
       <rsc_location id="files-prefers-db-1" rsc="files" node="db-1" score="50"/>
       <rsc_order id="files.nfs-after-disk" first="disk" then="nfs"/>
-      <rsc_order id="files.nfs-after-ip" first="ip" then="nfs"/>
+      <rsc_order id="files.ip-after-nfs" first="nfs" then="ip"/>
       <rsc_order id="files.smb-after-disk" first="disk" then="smb"/>
       <rsc_order id="files.smb-after-ip" first="ip" then="smb"/>
       <rsc_order id="files.print-after-disk" first="disk" then="print"/>

@@ -4,43 +4,50 @@
       <cluster_property_set id="bulkhead-options">
         <nvpair id="bulkhead-options-stonith-enabled" name="stonith-enabled" value="true"/>
         <nvpair id="bulkhead-options-stonith-timeout" name="stonith-timeout" value="60s"/>
+        <nvpair id="bulkhead-options-fencing-enabled" name="fencing-enabled" value="true"/>
+        <nvpair id="bulkhead-options-fencing-timeout" name="fencing-timeout" value="60s"/>
         <nvpair id="bulkhead-options-no-quorum-policy" name="no-quorum-policy" value="stop"/>
         <nvpair id="bulkhead-options-start-failure-is-fatal" name="start-failure-is-fatal" value="false"/>
         <nvpair id="bulkhead-options-dc-deadtime" name="dc-deadtime" value="2s"/>
         <nvpair id="bulkhead-options-transition-delay" name="transition-delay" value="150ms"/>
         <nvpair id="bulkhead-options-load-threshold" name="load-threshold" value="10000%"/>
         <nvpair id="bulkhead-options-cluster-recheck-interval" name="cluster-recheck-interval" value="60s"/>
-        <nvpair id="bulkhead-options-bulkhead-objects" name="bulkhead-objects" value="bulkhead-alerts fence-db-1 fence-db-1-not-on-db-1 fence-db-2 fence-db-2-not-on-db-2 files files-may-be-on-db-1 files-may-be-on-db-2 files-prefers-db-1 files-prefers-db-2 files.name-after-ip files.nfs-after-disk files.nfs-after-ip files.print-after-disk files.print-after-ip files.smb-after-disk files.smb-after-ip queue queue-apart-from-files queue-may-be-on-db-2 queue-not-on-db-1 queue-prefers-db-2 sql sql-prefers-db-1 tools"/>
-        <nvpair id="bulkhead-options-bulkhead-digest" name="bulkhead-digest" value="e3f3c9e1ec2e53be"/>
+        <nvpair id="bulkhead-options-bulkhead-revision" name="bulkhead-revision" value="3"/>
+        <nvpair id="bulkhead-options-bulkhead-objects" name="bulkhead-objects" value="bulkhead-alerts fence-db-1 fence-db-1-not-on-db-1 fence-db-2 fence-db-2-not-on-db-2 files files-may-be-on-db-1 files-may-be-on-db-2 files-prefers-db-1 files-prefers-db-2 files.ip-after-nfs files.ip.gate files.ip.gate.after.files.disk files.ip.gate.after.files.ip files.ip.gate.after.files.name files.ip.gate.after.files.nfs files.ip.gate.after.files.print files.ip.gate.after.files.smb files.ip.gate.with files.name-after-ip files.nfs-after-disk files.print-after-disk files.print-after-ip files.smb-after-disk files.smb-after-ip queue queue-apart-from-files queue-may-be-on-db-2 queue-not-on-db-1 queue-prefers-db-2 queue.ip.gate queue.ip.gate.after.queue.broker queue.ip.gate.after.queue.disk queue.ip.gate.after.queue.ip queue.ip.gate.after.queue.report queue.ip.gate.with sql sql-prefers-db-1 sql.ip.gate sql.ip.gate.after.sql.db sql.ip.gate.after.sql.disk sql.ip.gate.after.sql.ip sql.ip.gate.with tools"/>
+        <nvpair id="bulkhead-options-bulkhead-digest" name="bulkhead-digest" value="521104e5e034ba37"/>
       </cluster_property_set>
     </crm_config>
     <nodes/>
     <resources>
       <primitive id="fence-db-1" class="stonith" type="fence_ipmilan">
         <instance_attributes id="fence-db-1-params">
+          <nvpair id="fence-db-1-params-pcmk_monitor_retries" name="pcmk_monitor_retries" value="1"/>
           <nvpair id="fence-db-1-params-pcmk_host_list" name="pcmk_host_list" value="db-1"/>
           <nvpair id="fence-db-1-params-pcmk_host_check" name="pcmk_host_check" value="static-list"/>
           <nvpair id="fence-db-1-params-ip" name="ip" value="192.0.2.1"/>
         </instance_attributes>
         <operations>
-          <op id="fence-db-1-monitor-60" name="monitor" interval="60s" timeout="30s"/>
+          <op id="fence-db-1-start-0" name="start" interval="0s" timeout="30s" on-fail="ignore"/>
+          <op id="fence-db-1-monitor-60" name="monitor" interval="60s" timeout="30s" on-fail="ignore"/>
         </operations>
       </primitive>
       <primitive id="fence-db-2" class="stonith" type="fence_ipmilan">
         <instance_attributes id="fence-db-2-params">
+          <nvpair id="fence-db-2-params-pcmk_monitor_retries" name="pcmk_monitor_retries" value="1"/>
           <nvpair id="fence-db-2-params-pcmk_host_list" name="pcmk_host_list" value="db-2"/>
           <nvpair id="fence-db-2-params-pcmk_host_check" name="pcmk_host_check" value="static-list"/>
           <nvpair id="fence-db-2-params-ip" name="ip" value="192.0.2.2"/>
         </instance_attributes>
         <operations>
-          <op id="fence-db-2-monitor-60" name="monitor" interval="60s" timeout="30s"/>
+          <op id="fence-db-2-start-0" name="start" interval="0s" timeout="30s" on-fail="ignore"/>
+          <op id="fence-db-2-monitor-60" name="monitor" interval="60s" timeout="30s" on-fail="ignore"/>
         </operations>
       </primitive>
       <group id="sql">
         <meta_attributes id="sql-meta">
           <nvpair id="sql-meta-priority" name="priority" value="2000"/>
         </meta_attributes>
-        <primitive id="sql.disk" class="ocf" provider="heartbeat" type="Filesystem">
+        <primitive id="sql.disk" class="ocf" provider="bulkhead" type="filesystem">
           <instance_attributes id="sql.disk-params">
             <nvpair id="sql.disk-params-device" name="device" value="/dev/sdb1"/>
             <nvpair id="sql.disk-params-directory" name="directory" value="/srv/sql"/>
@@ -53,7 +60,7 @@
           <operations>
             <op id="sql.disk-start-0" name="start" interval="0s" timeout="60s"/>
             <op id="sql.disk-stop-0" name="stop" interval="0s" timeout="60s"/>
-            <op id="sql.disk-monitor-10" name="monitor" interval="10s" timeout="40s"/>
+            <op id="sql.disk-monitor-2" name="monitor" interval="2s" timeout="40s"/>
             <op id="sql.disk-monitor-60" name="monitor" interval="60s" timeout="40s">
               <instance_attributes id="sql.disk-monitor-60-params">
                 <nvpair id="sql.disk-monitor-60-params-OCF_CHECK_LEVEL" name="OCF_CHECK_LEVEL" value="10"/>
@@ -72,7 +79,11 @@
             <nvpair id="sql.ip-meta-failure-timeout" name="failure-timeout" value="900s"/>
           </meta_attributes>
           <operations>
-            <op id="sql.ip-start-0" name="start" interval="0s" timeout="20s"/>
+            <op id="sql.ip-start-0" name="start" interval="0s" timeout="20s">
+              <meta_attributes id="sql.ip-start-0-meta">
+                <nvpair id="sql.ip-start-0-meta-bulkhead-hold" name="bulkhead-hold" value="true"/>
+              </meta_attributes>
+            </op>
             <op id="sql.ip-stop-0" name="stop" interval="0s" timeout="20s"/>
             <op id="sql.ip-monitor-1" name="monitor" interval="1s" timeout="20s"/>
           </operations>
@@ -89,8 +100,16 @@
             <nvpair id="sql.db-meta-failure-timeout" name="failure-timeout" value="900s"/>
           </meta_attributes>
           <operations>
-            <op id="sql.db-start-0" name="start" interval="0s" timeout="120s"/>
-            <op id="sql.db-stop-0" name="stop" interval="0s" timeout="120s"/>
+            <op id="sql.db-start-0" name="start" interval="0s" timeout="120s">
+              <meta_attributes id="sql.db-start-0-meta">
+                <nvpair id="sql.db-start-0-meta-bulkhead-addresses" name="bulkhead-addresses" value="10.77.0.50"/>
+              </meta_attributes>
+            </op>
+            <op id="sql.db-stop-0" name="stop" interval="0s" timeout="120s">
+              <meta_attributes id="sql.db-stop-0-meta">
+                <nvpair id="sql.db-stop-0-meta-bulkhead-addresses" name="bulkhead-addresses" value="10.77.0.50"/>
+              </meta_attributes>
+            </op>
             <op id="sql.db-monitor-1" name="monitor" interval="1s" timeout="30s"/>
             <op id="sql.db-monitor-5" name="monitor" interval="5s" timeout="30s">
               <instance_attributes id="sql.db-monitor-5-params">
@@ -116,7 +135,7 @@
           <nvpair id="files-meta-priority" name="priority" value="3000"/>
           <nvpair id="files-meta-ordered" name="ordered" value="false"/>
         </meta_attributes>
-        <primitive id="files.disk" class="ocf" provider="heartbeat" type="Filesystem">
+        <primitive id="files.disk" class="ocf" provider="bulkhead" type="filesystem">
           <instance_attributes id="files.disk-params">
             <nvpair id="files.disk-params-device" name="device" value="/dev/sdc1"/>
             <nvpair id="files.disk-params-directory" name="directory" value="/srv/files"/>
@@ -130,7 +149,7 @@
           <operations>
             <op id="files.disk-start-0" name="start" interval="0s" timeout="60s"/>
             <op id="files.disk-stop-0" name="stop" interval="0s" timeout="60s"/>
-            <op id="files.disk-monitor-10" name="monitor" interval="10s" timeout="40s"/>
+            <op id="files.disk-monitor-2" name="monitor" interval="2s" timeout="40s"/>
             <op id="files.disk-monitor-120" name="monitor" interval="120s" timeout="40s">
               <instance_attributes id="files.disk-monitor-120-params">
                 <nvpair id="files.disk-monitor-120-params-OCF_CHECK_LEVEL" name="OCF_CHECK_LEVEL" value="10"/>
@@ -138,23 +157,7 @@
             </op>
           </operations>
         </primitive>
-        <primitive id="files.ip" class="ocf" provider="bulkhead" type="ip-address">
-          <instance_attributes id="files.ip-params">
-            <nvpair id="files.ip-params-ip" name="ip" value="fd77::50"/>
-            <nvpair id="files.ip-params-cidr_netmask" name="cidr_netmask" value="64"/>
-            <nvpair id="files.ip-params-nic" name="nic" value="eth0"/>
-          </instance_attributes>
-          <meta_attributes id="files.ip-meta">
-            <nvpair id="files.ip-meta-migration-threshold" name="migration-threshold" value="4"/>
-            <nvpair id="files.ip-meta-failure-timeout" name="failure-timeout" value="900s"/>
-          </meta_attributes>
-          <operations>
-            <op id="files.ip-start-0" name="start" interval="0s" timeout="20s"/>
-            <op id="files.ip-stop-0" name="stop" interval="0s" timeout="20s"/>
-            <op id="files.ip-monitor-1" name="monitor" interval="1s" timeout="20s"/>
-          </operations>
-        </primitive>
-        <primitive id="files.nfs" class="ocf" provider="heartbeat" type="exportfs">
+        <primitive id="files.nfs" class="ocf" provider="bulkhead" type="nfs-share">
           <instance_attributes id="files.nfs-params">
             <nvpair id="files.nfs-params-directory" name="directory" value="/srv/files/nfs"/>
             <nvpair id="files.nfs-params-clientspec" name="clientspec" value="10.77.0.0/24"/>
@@ -169,6 +172,26 @@
             <op id="files.nfs-start-0" name="start" interval="0s" timeout="120s"/>
             <op id="files.nfs-stop-0" name="stop" interval="0s" timeout="120s"/>
             <op id="files.nfs-monitor-10" name="monitor" interval="10s" timeout="20s"/>
+          </operations>
+        </primitive>
+        <primitive id="files.ip" class="ocf" provider="bulkhead" type="ip-address">
+          <instance_attributes id="files.ip-params">
+            <nvpair id="files.ip-params-ip" name="ip" value="fd77::50"/>
+            <nvpair id="files.ip-params-cidr_netmask" name="cidr_netmask" value="64"/>
+            <nvpair id="files.ip-params-nic" name="nic" value="eth0"/>
+          </instance_attributes>
+          <meta_attributes id="files.ip-meta">
+            <nvpair id="files.ip-meta-migration-threshold" name="migration-threshold" value="4"/>
+            <nvpair id="files.ip-meta-failure-timeout" name="failure-timeout" value="900s"/>
+          </meta_attributes>
+          <operations>
+            <op id="files.ip-start-0" name="start" interval="0s" timeout="20s">
+              <meta_attributes id="files.ip-start-0-meta">
+                <nvpair id="files.ip-start-0-meta-bulkhead-hold" name="bulkhead-hold" value="true"/>
+              </meta_attributes>
+            </op>
+            <op id="files.ip-stop-0" name="stop" interval="0s" timeout="20s"/>
+            <op id="files.ip-monitor-1" name="monitor" interval="1s" timeout="20s"/>
           </operations>
         </primitive>
         <primitive id="files.smb" class="ocf" provider="bulkhead" type="smb-share">
@@ -231,7 +254,7 @@
           <nvpair id="queue-meta-resource-stickiness" name="resource-stickiness" value="0"/>
           <nvpair id="queue-meta-priority" name="priority" value="1000"/>
         </meta_attributes>
-        <primitive id="queue.disk" class="ocf" provider="heartbeat" type="Filesystem">
+        <primitive id="queue.disk" class="ocf" provider="bulkhead" type="filesystem">
           <instance_attributes id="queue.disk-params">
             <nvpair id="queue.disk-params-device" name="device" value="/dev/sdd1"/>
             <nvpair id="queue.disk-params-directory" name="directory" value="/srv/queue"/>
@@ -244,7 +267,7 @@
           <operations>
             <op id="queue.disk-start-0" name="start" interval="0s" timeout="60s"/>
             <op id="queue.disk-stop-0" name="stop" interval="0s" timeout="60s"/>
-            <op id="queue.disk-monitor-10" name="monitor" interval="10s" timeout="40s"/>
+            <op id="queue.disk-monitor-2" name="monitor" interval="2s" timeout="40s"/>
             <op id="queue.disk-monitor-60" name="monitor" interval="60s" timeout="40s">
               <instance_attributes id="queue.disk-monitor-60-params">
                 <nvpair id="queue.disk-monitor-60-params-OCF_CHECK_LEVEL" name="OCF_CHECK_LEVEL" value="10"/>
@@ -263,7 +286,11 @@
             <nvpair id="queue.ip-meta-failure-timeout" name="failure-timeout" value="900s"/>
           </meta_attributes>
           <operations>
-            <op id="queue.ip-start-0" name="start" interval="0s" timeout="20s"/>
+            <op id="queue.ip-start-0" name="start" interval="0s" timeout="20s">
+              <meta_attributes id="queue.ip-start-0-meta">
+                <nvpair id="queue.ip-start-0-meta-bulkhead-hold" name="bulkhead-hold" value="true"/>
+              </meta_attributes>
+            </op>
             <op id="queue.ip-stop-0" name="stop" interval="0s" timeout="20s"/>
             <op id="queue.ip-monitor-2" name="monitor" interval="2s" timeout="20s"/>
           </operations>
@@ -368,6 +395,56 @@
           </operations>
         </primitive>
       </group>
+      <primitive id="sql.ip.gate" class="ocf" provider="bulkhead" type="gate">
+        <instance_attributes id="sql.ip.gate-params">
+          <nvpair id="sql.ip.gate-params-address" name="address" value="10.77.0.50"/>
+          <nvpair id="sql.ip.gate-params-nodes" name="nodes" value="db-1 db-2"/>
+        </instance_attributes>
+        <meta_attributes id="sql.ip.gate-meta">
+          <nvpair id="sql.ip.gate-meta-resource-stickiness" name="resource-stickiness" value="0"/>
+        </meta_attributes>
+        <operations>
+          <op id="sql.ip.gate-start-0" name="start" interval="0s" timeout="20s"/>
+          <op id="sql.ip.gate-stop-0" name="stop" interval="0s" timeout="20s" on-fail="ignore"/>
+          <op id="sql.ip.gate-monitor-2" name="monitor" interval="2s" timeout="20s" on-fail="ignore"/>
+        </operations>
+      </primitive>
+      <primitive id="files.ip.gate" class="ocf" provider="bulkhead" type="gate">
+        <instance_attributes id="files.ip.gate-params">
+          <nvpair id="files.ip.gate-params-address" name="address" value="fd77::50"/>
+          <nvpair id="files.ip.gate-params-nodes" name="nodes" value="db-1 db-2"/>
+        </instance_attributes>
+        <meta_attributes id="files.ip.gate-meta">
+          <nvpair id="files.ip.gate-meta-resource-stickiness" name="resource-stickiness" value="0"/>
+        </meta_attributes>
+        <operations>
+          <op id="files.ip.gate-start-0" name="start" interval="0s" timeout="20s"/>
+          <op id="files.ip.gate-stop-0" name="stop" interval="0s" timeout="20s" on-fail="ignore">
+            <meta_attributes id="files.ip.gate-stop-0-meta">
+              <nvpair id="files.ip.gate-stop-0-meta-bulkhead-hold" name="bulkhead-hold" value="true"/>
+            </meta_attributes>
+          </op>
+          <op id="files.ip.gate-monitor-2" name="monitor" interval="2s" timeout="20s" on-fail="ignore"/>
+        </operations>
+      </primitive>
+      <primitive id="queue.ip.gate" class="ocf" provider="bulkhead" type="gate">
+        <instance_attributes id="queue.ip.gate-params">
+          <nvpair id="queue.ip.gate-params-address" name="address" value="10.77.0.52"/>
+          <nvpair id="queue.ip.gate-params-nodes" name="nodes" value="db-1 db-2"/>
+        </instance_attributes>
+        <meta_attributes id="queue.ip.gate-meta">
+          <nvpair id="queue.ip.gate-meta-resource-stickiness" name="resource-stickiness" value="0"/>
+        </meta_attributes>
+        <operations>
+          <op id="queue.ip.gate-start-0" name="start" interval="0s" timeout="20s"/>
+          <op id="queue.ip.gate-stop-0" name="stop" interval="0s" timeout="20s" on-fail="ignore">
+            <meta_attributes id="queue.ip.gate-stop-0-meta">
+              <nvpair id="queue.ip.gate-stop-0-meta-bulkhead-hold" name="bulkhead-hold" value="true"/>
+            </meta_attributes>
+          </op>
+          <op id="queue.ip.gate-monitor-2" name="monitor" interval="2s" timeout="20s" on-fail="ignore"/>
+        </operations>
+      </primitive>
     </resources>
     <constraints>
       <rsc_location id="sql-prefers-db-1" rsc="sql" node="db-1" score="100"/>
@@ -381,13 +458,29 @@
       <rsc_location id="fence-db-1-not-on-db-1" rsc="fence-db-1" node="db-1" score="-INFINITY"/>
       <rsc_location id="fence-db-2-not-on-db-2" rsc="fence-db-2" node="db-2" score="-INFINITY"/>
       <rsc_order id="files.nfs-after-disk" first="files.disk" then="files.nfs"/>
-      <rsc_order id="files.nfs-after-ip" first="files.ip" then="files.nfs"/>
+      <rsc_order id="files.ip-after-nfs" first="files.nfs" then="files.ip"/>
       <rsc_order id="files.smb-after-disk" first="files.disk" then="files.smb"/>
       <rsc_order id="files.smb-after-ip" first="files.ip" then="files.smb"/>
       <rsc_order id="files.print-after-disk" first="files.disk" then="files.print"/>
       <rsc_order id="files.print-after-ip" first="files.ip" then="files.print"/>
       <rsc_order id="files.name-after-ip" first="files.ip" then="files.name"/>
       <rsc_colocation id="queue-apart-from-files" rsc="queue" with-rsc="files" score="-500" influence="false"/>
+      <rsc_colocation id="sql.ip.gate.with" rsc="sql.ip.gate" with-rsc="sql.ip" score="INFINITY" influence="false"/>
+      <rsc_order id="sql.ip.gate.after.sql.ip" first="sql.ip" then="sql.ip.gate"/>
+      <rsc_order id="sql.ip.gate.after.sql.disk" first="sql.disk" then="sql.ip.gate" kind="Optional"/>
+      <rsc_order id="sql.ip.gate.after.sql.db" first="sql.db" then="sql.ip.gate" kind="Optional"/>
+      <rsc_colocation id="files.ip.gate.with" rsc="files.ip.gate" with-rsc="files.ip" score="INFINITY" influence="false"/>
+      <rsc_order id="files.ip.gate.after.files.ip" first="files.ip" then="files.ip.gate"/>
+      <rsc_order id="files.ip.gate.after.files.disk" first="files.disk" then="files.ip.gate" kind="Optional"/>
+      <rsc_order id="files.ip.gate.after.files.nfs" first="files.nfs" then="files.ip.gate" kind="Optional"/>
+      <rsc_order id="files.ip.gate.after.files.smb" first="files.smb" then="files.ip.gate" kind="Optional"/>
+      <rsc_order id="files.ip.gate.after.files.print" first="files.print" then="files.ip.gate" kind="Optional"/>
+      <rsc_order id="files.ip.gate.after.files.name" first="files.name" then="files.ip.gate" kind="Optional"/>
+      <rsc_colocation id="queue.ip.gate.with" rsc="queue.ip.gate" with-rsc="queue.ip" score="INFINITY" influence="false"/>
+      <rsc_order id="queue.ip.gate.after.queue.ip" first="queue.ip" then="queue.ip.gate"/>
+      <rsc_order id="queue.ip.gate.after.queue.disk" first="queue.disk" then="queue.ip.gate" kind="Optional"/>
+      <rsc_order id="queue.ip.gate.after.queue.broker" first="queue.broker" then="queue.ip.gate" kind="Optional"/>
+      <rsc_order id="queue.ip.gate.after.queue.report" first="queue.report" then="queue.ip.gate" kind="Optional"/>
     </constraints>
     <rsc_defaults>
       <meta_attributes id="bulkhead-rsc-defaults">
