@@ -2,9 +2,9 @@
  * Gives the agent CPU priority over the host's services. If a heartbeat or a renewal has to wait for a busy web
  * server, the host loses its lease and then its buckets.
  */
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, writeFileSync } from "node:fs";
 import { setPriority } from "node:os";
-import type { Logger, RunCommand } from "@bulkhead/runtime";
+import { type Logger, processStat, type RunCommand } from "@bulkhead/runtime";
 
 /** Comparable to the kernel's own helper threads. -20 is left for emergency use. */
 const niceness = -15;
@@ -18,7 +18,8 @@ export function raiseProcessPriority(): void {
     ignoreErrors(() => setPriority(Number(thread), niceness));
   // Linux schedules whole sessions against each other (sched(7), "The autogroup feature"), and nice values apply
   // only within a session. Raising a shared session would favor its other processes too.
-  if (isSessionLeader()) ignoreErrors(() => writeFileSync("/proc/self/autogroup", `${niceness}`));
+  if (processStat("self")?.session === process.pid)
+    ignoreErrors(() => writeFileSync("/proc/self/autogroup", `${niceness}`));
 }
 
 /** The lowest real-time priority: ahead of every ordinary process, behind the kernel's helper threads. */
@@ -40,12 +41,6 @@ export async function raiseThreadPriority(
     return logFallback("Node.js was started without --single-threaded");
   const { code, stderr } = await run("chrt", ["--rr", "-p", realTimePriority, String(tid)]);
   if (code !== 0) logFallback(code === null ? "chrt is not installed" : stderr.trim());
-}
-
-function isSessionLeader(): boolean {
-  // The name in parentheses may contain spaces. It is followed by state, parent, process group and session.
-  const [, , , session] = readFileSync("/proc/self/stat", "utf8").split(") ").at(-1)?.split(" ") ?? [];
-  return Number(session) === process.pid;
 }
 
 /** Ignores failures: the user may be unprivileged, a thread may have exited, or the kernel may lack autogroups. */

@@ -1,6 +1,6 @@
 /** The bounds of the reconnect delay. */
 import { expect, test } from "vitest";
-import { backoffMs } from "./backoff.ts";
+import { reconnectDelayMs } from "./backoff.ts";
 
 const bounds = { backoffMs: 250, backoffMsMax: 10_000 };
 
@@ -11,5 +11,5 @@ test.each([
   { failures: 7, random: 1, expected: 10_000 },
   { failures: 1_000, random: 0, expected: 5_000 },
 ])("failure $failures with random $random waits $expected ms", ({ failures, random, expected }) => {
-  expect(backoffMs(failures, bounds, random)).toBe(expected);
+  expect(reconnectDelayMs(failures, bounds, random)).toBe(expected);
 });

@@ -1,6 +1,5 @@
 /** All socket code lives in this package: the controller link, heartbeats and health probes. */
 
-export * from "./backoff.ts";
 export * from "./checks.ts";
 export * from "./connection-problem.ts";
 export * from "./http.ts";

@@ -3,7 +3,7 @@
  * closes a connection that has gone silent.
  */
 import { WebSocket } from "ws";
-import { backoffMs } from "./backoff.ts";
+import { reconnectDelayMs } from "./backoff.ts";
 import { describeConnectionError } from "./connection-problem.ts";
 import { closeReason, frameText, IdleTimeout } from "./link-socket.ts";
 import {
@@ -140,7 +140,7 @@ class LinkDialer implements LinkClient {
     this.#failures = wasStable ? 1 : this.#failures + 1;
     // One pass over all addresses counts as one failure, so the second controller is tried as promptly as the first.
     const rounds = Math.ceil(this.#failures / this.#urls.length);
-    const waitMs = backoffMs(rounds, this.#timing, (this.#options.random ?? Math.random)());
+    const waitMs = reconnectDelayMs(rounds, this.#timing, (this.#options.random ?? Math.random)());
     this.#retry = setTimeout(() => this.dial(), Math.max(waitMs, this.#minDelayMs));
     this.#minDelayMs = 0;
     this.#options.onClose(cause, code);

@@ -2,6 +2,7 @@
  * The nftables backend: applies a `DataPlane` to this machine's kernel and reports its state. Installs and the lease
  * share one nft process and reads use another, so that a long listing never delays a renewal.
  */
+
 import type {
   Connection,
   DataPlane,
@@ -10,6 +11,7 @@ import type {
   Observation,
   ObservedHeartbeat,
 } from "@bulkhead/core/wlbs";
+import { createSerialQueue } from "@bulkhead/runtime/machine";
 import { readConnections } from "./connections/sockets.ts";
 import { readExisting } from "./existing-rules.ts";
 import { FlushGuard } from "./flush-guard.ts";
@@ -75,7 +77,7 @@ export class NftBackend implements DataPlaneBackend {
   #features: KernelFeatures | null = null;
   #timers: NodeJS.Timeout[] = [];
   /** Serializes installs and removals. Lease renewals bypass the queue. */
-  #queue: Promise<unknown> = Promise.resolve();
+  readonly #queue = createSerialQueue();
 
   constructor({
     shell = new InteractiveNft(toolLimitMs),
@@ -94,7 +96,7 @@ export class NftBackend implements DataPlaneBackend {
   }
 
   set(plane: DataPlane | null, leaseLeft: LeaseLeft): Promise<boolean> {
-    return this.#enqueue(async () => (plane ? this.#apply(plane, leaseLeft) : this.#remove()));
+    return this.#queue.run(async () => (plane ? this.#apply(plane, leaseLeft) : this.#remove()));
   }
 
   async renew(leaseLeft: LeaseLeft): Promise<boolean> {
@@ -309,12 +311,6 @@ export class NftBackend implements DataPlaneBackend {
       .request(open)
       .then(() => this.#requester.ask(plane.interface, vips))
       .catch(() => undefined);
-  }
-
-  #enqueue<Result>(task: () => Promise<Result>): Promise<Result> {
-    const result = this.#queue.then(task);
-    this.#queue = result.catch(() => undefined);
-    return result;
   }
 }
 

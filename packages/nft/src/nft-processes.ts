@@ -1,19 +1,18 @@
 /** Fallback for an nft built without a line editor, and hence without `-i`: one process per line, in request order. */
+import { createSerialQueue } from "@bulkhead/runtime/machine";
 import type { NftShell } from "./nft-shell.ts";
 import { runTool } from "./tool.ts";
 
 export class NftProcesses implements NftShell {
   readonly #limitMs: number;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #queue = createSerialQueue();
 
   constructor(limitMs: number) {
     this.#limitMs = limitMs;
   }
 
   request(lines: readonly string[]): Promise<string> {
-    const answer = this.#last.then(() => this.#run(lines));
-    this.#last = answer.catch(() => undefined);
-    return answer;
+    return this.#queue.run(() => this.#run(lines));
   }
 
   /** There is no long-running process to stop. */

@@ -10,7 +10,7 @@ const allowed: Record<string, readonly string[]> = {
   "packages/protocol": ["core"],
   "packages/nft": ["core", "runtime/machine"],
   "packages/pacemaker": ["core", "runtime/machine"],
-  "packages/db": ["core"],
+  "packages/db": ["core", "runtime/machine"],
   "packages/net": ["core/fleet"],
   "packages/runtime": ["core/fleet", "protocol", "net", "types:core"],
   "packages/api": ["core", "spec"],

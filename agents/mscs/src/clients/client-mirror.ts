@@ -1,7 +1,7 @@
 /** Keeps the rules of mirror-rules.ts in the kernel, also after a firewall's reload. They work while the agent is down. */
 import { errorText } from "@bulkhead/core/fleet";
 import { groupAddresses, type MscsPolicy } from "@bulkhead/core/mscs";
-import { type Clock, type Execute, executeOk, type Logger } from "@bulkhead/runtime";
+import { type Clock, createSerialQueue, type Execute, executeOk, type Logger } from "@bulkhead/runtime";
 import { type Family, mirrorRules, removal, tableOf } from "./mirror-rules.ts";
 
 const periodMs = 15_000;
@@ -26,21 +26,20 @@ export interface ClientMirror {
 export function createClientMirror({ node, clock, log, run }: Options): ClientMirror {
   let checked: { policy: MscsPolicy; at: number } | null = null;
   let lastError = "";
-  let queue = Promise.resolve();
+  const queue = createSerialQueue();
 
   function inTurn(work: () => Promise<void>): Promise<void> {
-    queue = queue.then(work).catch((error: unknown) => {
+    return queue.run(work).catch((error: unknown) => {
       if (errorText(error) !== lastError)
         log.warn({ error: errorText(error) }, "cannot track the other node's newest connections");
       lastError = errorText(error);
     });
-    return queue;
   }
 
   return {
     maintain(policy) {
       const [at, isNew] = [clock.monotonicMs(), checked?.policy !== policy];
-      if (!isNew && at - (checked?.at ?? 0) < periodMs) return queue;
+      if (!isNew && at - (checked?.at ?? 0) < periodMs) return queue.idle();
       checked = { policy, at };
       const peer = policy.nodes.find((each) => each.node !== node);
       const peers = [peer?.address, peer?.secondAddress].flatMap((address) => address ?? []);

@@ -20,7 +20,7 @@ import {
   withRetriedAsFailed,
 } from "@bulkhead/core/mscs";
 import { maxStampAgeMs, type PacemakerRunner } from "@bulkhead/pacemaker";
-import { type ModuleContext, NextRead } from "@bulkhead/runtime";
+import { createSerialQueue, type ModuleContext, NextRead } from "@bulkhead/runtime";
 import { createFailoverLimiter } from "./failover-limit.ts";
 import { createHistoryStore } from "./history-store.ts";
 import { checkPeriodMs, createTriggers, daemonNames, type Triggers } from "./triggers.ts";
@@ -100,7 +100,7 @@ class PairTracker implements Tracker {
   #isTicking = false;
   #cancel = () => {};
   /** Polls are serialized, so that an older result cannot overwrite a newer one. */
-  #polls: Promise<unknown> = Promise.resolve();
+  readonly #polls = createSerialQueue();
   #pendingPoll: "nothing" | "pacemaker" | "all" = "all";
   #fastPollUntil = 0;
   #polledAt = Number.NEGATIVE_INFINITY;
@@ -230,9 +230,7 @@ class PairTracker implements Tracker {
   }
 
   #poll(what: "pacemaker" | "all"): Promise<ClusterView> {
-    const poll = this.#polls.then(() => this.#pollNow(what));
-    this.#polls = poll.catch(() => {});
-    return poll;
+    return this.#polls.run(() => this.#pollNow(what));
   }
 
   async #pollNow(what: "pacemaker" | "all"): Promise<ClusterView> {

@@ -1,11 +1,11 @@
 /** Knows whether a scan of all memory maps could find anything that the last one didn't. It starts no program. */
+
 import { statSync } from "node:fs";
+import { processStat } from "@bulkhead/runtime";
 import { filesIn, orNull, textOf } from "../base/system-files.ts";
 
 /** File times come from a coarse clock. */
 const clockErrorMs = 1_000;
-/** PF_FORKNOEXEC among the flags in /proc/PID/stat. */
-const forkedFlag = 0x40;
 
 export class MappedCode {
   readonly #procPath: string;
@@ -57,15 +57,10 @@ export class MappedCode {
 
   /** A copy of a scanned server has the same code. PostgreSQL makes one for every session. */
   #isWorker(pid: string): boolean {
-    const { name, parent, flags } = this.#statusOf(pid);
+    const stat = processStat(pid, this.#procPath);
     // A daemon is a copy too, but its parent has exited.
-    return (flags & forkedFlag) !== 0 && this.#scanned.has(parent) && this.#statusOf(parent).name === name;
-  }
-
-  #statusOf(pid: string): { name: string; parent: string; flags: number } {
-    const [, name = "", fields = ""] = /\((.*)\) (.*)/s.exec(textOf(`${this.#procPath}/${pid}/stat`)) ?? [];
-    const { 1: parent = "", 6: flags } = fields.split(" ");
-    return { name, parent, flags: Number(flags) };
+    if (!stat?.isFork || !this.#scanned.has(String(stat.parent))) return false;
+    return processStat(stat.parent, this.#procPath)?.name === stat.name;
   }
 }
 

@@ -4,7 +4,7 @@
  */
 import { readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
-import type { StateFile } from "@bulkhead/runtime";
+import { processStat, type StateFile } from "@bulkhead/runtime";
 import * as z from "zod";
 import { nodePaths } from "../base/paths.ts";
 import { schemaFile } from "../base/schema-file.ts";
@@ -34,7 +34,7 @@ export function recordOutdatedProcesses(root: string): string[] {
     .filter((pid) => (namespaceOf(pid) ?? ours) === ours)
     .flatMap((pid) => {
       const file = replacedFile(root, mapsOf(join(proc, pid)));
-      const startTime = file === undefined ? undefined : startTimeOf(join(proc, pid));
+      const startTime = file === undefined ? undefined : startTimeOf(pid, proc);
       return startTime === undefined ? [] : [{ pid, startTime, name: nameOf(join(proc, pid)), file }];
     });
   recordFile(root).write({ processes: found });
@@ -46,7 +46,7 @@ export function outdatedProcesses(root: string): string[] {
   const entry = recordFile(root).read();
   if (entry.kind !== "good") return [];
   return entry.value.processes
-    .filter(({ pid, startTime }) => startTimeOf(join(root, "proc", pid)) === startTime)
+    .filter(({ pid, startTime }) => startTimeOf(pid, join(root, "proc")) === startTime)
     .map(({ name }) => name);
 }
 
@@ -78,10 +78,8 @@ export function replacedFile(root: string, maps: string): string | undefined {
   );
 }
 
-/** Distinguishes a process from a later one with the same ID. It is field 22, and field 2 can contain any character. */
-export function startTimeOf(directory: string): string | undefined {
-  const stat = textOf(join(directory, "stat"));
-  return stat.slice(stat.lastIndexOf(")") + 2).split(" ")[19];
+function startTimeOf(pid: string, proc: string): string | undefined {
+  return processStat(pid, proc)?.startTicks.toString();
 }
 
 /** The systemd service, which is what an admin would restart, or else the program. */

@@ -2,9 +2,15 @@
 import { errorText, groupBy } from "@bulkhead/core/fleet";
 import type { OutdatedServer } from "@bulkhead/core/probes";
 import { type InventoryReport } from "@bulkhead/protocol";
-import { type Clock, describeProcesses, listeningPorts, type RunCommand } from "@bulkhead/runtime";
+import {
+  type Clock,
+  describeProcesses,
+  listeningPorts,
+  processStat,
+  type RunCommand,
+} from "@bulkhead/runtime";
 import { MappedCode } from "./mapped-code.ts";
-import { replacedFile, startTimeOf } from "./outdated-processes.ts";
+import { replacedFile } from "./outdated-processes.ts";
 
 export type OutdatedServers = Pick<InventoryReport, "outdatedServers" | "outdatedScanError">;
 
@@ -17,7 +23,7 @@ const serversMax = 64;
 /** Prints every mapping of deleted code, and one of each other file. */
 const scan = "grep -sHE '^[^ ]+ ..x. .* /' /proc/[0-9]*/maps | awk '/ \\(deleted\\)$/ || !seen[$5 $6]++'";
 
-const identityOf = (pid: string): string => `${pid} ${startTimeOf(`/proc/${pid}`)}`;
+const identityOf = (pid: string): string => `${pid} ${processStat(pid)?.startTicks}`;
 
 /** `run` must leave the sandbox. The result is that of the last scan, without the processes that have exited since. */
 export function outdatedServerReader(

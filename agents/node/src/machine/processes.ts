@@ -1,5 +1,7 @@
 /** Lists the processes of this machine, without kernel threads. */
+
 import { readdirSync, statSync } from "node:fs";
+import { processStat } from "@bulkhead/runtime";
 import { orNull, textOf } from "../base/system-files.ts";
 
 interface ProcessView {
@@ -22,8 +24,9 @@ export function processes(procPath: string): ProcessView[] {
 
 /** They are most of a server's processes. In a container, process 2 is an ordinary one. */
 function kernelThreads(procPath: string): Set<string> {
-  const read = (file: string): string => textOf(`${procPath}/2/${file}`);
-  return new Set(read("stat").startsWith("2 (kthreadd) S 0 ") ? read("task/2/children").split(" ") : []);
+  const stat = processStat(2, procPath);
+  const isKernel = stat?.name === "kthreadd" && stat.state === "S" && stat.parent === 0;
+  return new Set(isKernel ? textOf(`${procPath}/2/task/2/children`).split(" ") : []);
 }
 
 /**

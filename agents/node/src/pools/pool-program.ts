@@ -2,11 +2,13 @@
  * Runs one `PoolSession` in a unit of its own, so that its timer outlives the agent. If it fails or is killed, systemd starts it again,
  * and it undoes its changes. Usage: `pool-program SOCKET`.
  */
+
 import { existsSync, renameSync, rmSync } from "node:fs";
 import { errorText } from "@bulkhead/core/fleet";
 import type { PoolRequest } from "@bulkhead/core/pools";
 import type { CommandResult } from "@bulkhead/protocol";
 import { startLocalServer } from "@bulkhead/runtime/local-socket";
+import { createSerialQueue } from "@bulkhead/runtime/machine";
 import { PoolSession } from "./pool-session.ts";
 import { undo } from "./undo-record.ts";
 
@@ -26,7 +28,7 @@ process.on("SIGTERM", () => void exitAfter(undo(recordFile)));
 const session = new PoolSession(recordFile);
 const end = (): void => void exitAfter(session.end());
 let timer = setTimeout(end, idleMs);
-let last: Promise<unknown> = Promise.resolve();
+const requests = createSerialQueue();
 
 async function answer(request: PoolRequest): Promise<CommandResult> {
   clearTimeout(timer);
@@ -44,7 +46,7 @@ async function answer(request: PoolRequest): Promise<CommandResult> {
 await startLocalServer({
   path: `${path}.new`,
   log: console,
-  answer: (request) => (last = last.then(() => answer(request as PoolRequest))),
+  answer: (request) => requests.run(() => answer(request as PoolRequest)),
 });
 // The agent connects as soon as the file exists.
 renameSync(`${path}.new`, path);

@@ -1,9 +1,11 @@
 /** Pauses, resumes and reconnects the databases of one PgBouncer process. */
+
 import { existsSync } from "node:fs";
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { PoolReport, PoolRequest } from "@bulkhead/core/pools";
 import { type ConsoleQuery, quoteName, withConsole } from "@bulkhead/net/pgbouncer-console";
+import { createSerialQueue } from "@bulkhead/runtime/machine";
 import { explainWait, pauseDatabases } from "./pause-databases.ts";
 import {
   countProcesses,
@@ -28,7 +30,8 @@ export class PoolSession {
   #databases: Database[] = [];
   #pausedAt: number | null = null;
   #deadline: NodeJS.Timeout | undefined;
-  #lastChange: Promise<unknown> = Promise.resolve();
+  /** The timer can fire during a request, and a RESUME must not overtake a PAUSE. */
+  readonly #changes = createSerialQueue();
 
   /** `file` gets the undo record. */
   constructor(file: string) {
@@ -38,7 +41,7 @@ export class PoolSession {
   async run(request: PoolRequest): Promise<PoolReport> {
     const steps = {
       open: () => this.#open(request),
-      pause: () => this.#inTurn(() => this.#pause(request)),
+      pause: () => this.#changes.run(() => this.#pause(request)),
       resume: () => this.#awaitPorts().then(() => this.#resume(false)),
       release: () => this.#resume(false),
       watch: () => this.#watch(),
@@ -120,7 +123,7 @@ export class PoolSession {
 
   /** After a failure, the pause still counts as open, so the timer and the undo record remain. */
   #resume(isExpired: boolean): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#changes.run(async () => {
       if (this.#pausedAt === null) return;
       await this.#ask((query) => resumeDatabases(query, this.#record.paused));
       this.#report.pause = { ms: Math.round(performance.now() - this.#pausedAt), isExpired };
@@ -128,13 +131,6 @@ export class PoolSession {
       clearTimeout(this.#deadline);
       this.#store({ paused: [] });
     });
-  }
-
-  /** The timer can fire during a request, and a RESUME must not overtake a PAUSE. */
-  #inTurn(change: () => Promise<void>): Promise<void> {
-    const result = this.#lastChange.then(change);
-    this.#lastChange = result.catch(() => undefined);
-    return result;
   }
 
   async #watch(): Promise<void> {

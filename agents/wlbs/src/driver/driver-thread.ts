@@ -4,7 +4,7 @@
  * owners, and existing connections keep working.
  */
 import { Worker } from "node:worker_threads";
-import { errorText } from "@bulkhead/core/fleet";
+import { backoffMs, errorText } from "@bulkhead/core/fleet";
 import {
   type DataPlane,
   type DesiredState,
@@ -239,7 +239,7 @@ export class DriverThread implements Driver {
     this.#restartDelayMs =
       clock.monotonicMs() - this.#startedAt >= restartMs.stable
         ? restartMs.min
-        : Math.min(this.#restartDelayMs * 2, restartMs.max);
+        : backoffMs(1, { firstMs: this.#restartDelayMs, maxMs: restartMs.max });
     this.#problem = `${text} It is being restarted; until then, the kernel lease keeps this host from accepting new connections.`;
     log.error({ why: reason, waitMs: this.#restartDelayMs }, "the heartbeat thread exited; restarting it");
     clock.after(this.#restartDelayMs, () => this.#replace());

@@ -3,7 +3,13 @@
  * let them expire.
  */
 import type { WlbsPolicy, WlbsStatus, WorkerAssignment, WorkerReport } from "@bulkhead/core/wlbs";
-import { type ModuleContext, startTaskLoop, type TaskLoop } from "@bulkhead/runtime";
+import {
+  createSerialQueue,
+  type ModuleContext,
+  sleep,
+  startTaskLoop,
+  type TaskLoop,
+} from "@bulkhead/runtime";
 import { LocalWorker } from "./local-worker.ts";
 import type { WorkerSystem } from "./worker-system.ts";
 
@@ -18,7 +24,7 @@ export class WorkerRunner {
   /** By unit. */
   readonly #workers = new Map<string, LocalWorker>();
   #loops: { leases: TaskLoop; units: TaskLoop } | null = null;
-  #exchange: Promise<void> = Promise.resolve();
+  readonly #exchanges = createSerialQueue();
   #hasAssignments = false;
   #isLeaving = false;
   #lastViews = "";
@@ -69,7 +75,7 @@ export class WorkerRunner {
     this.#isLeaving = true;
     const isStopped = (): boolean => [...this.#workers.values()].every((worker) => worker.isStopped);
     for (const end = clock.monotonicMs() + limitMs; !isStopped() && clock.monotonicMs() < end; )
-      await new Promise<void>((resolve) => void clock.after(50, resolve));
+      await sleep(clock, 50);
     await Promise.all(Object.values(this.#loops).map((loop) => loop.stop()));
     await this.#renew();
   }
@@ -89,8 +95,7 @@ export class WorkerRunner {
 
   /** One exchange at a time, because each report must account for the previous answer. */
   #renew(): Promise<void> {
-    this.#exchange = this.#exchange.then(() => this.#exchangeOnce());
-    return this.#exchange;
+    return this.#exchanges.run(() => this.#exchangeOnce());
   }
 
   async #exchangeOnce(): Promise<void> {

@@ -1,6 +1,6 @@
 /** Workers on two agents with real heartbeats and a stand-in for systemd. */
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { policyOf, secrets, TestCluster, type TestHost } from "../testing/cluster.ts";
 import { exitFailure } from "./unit-facts.ts";
 
@@ -81,4 +81,17 @@ test("a timeout is a clean exit only for a service with RuntimeMaxSec", () => {
   const failure = (RuntimeMaxUSec: string) =>
     exitFailure("a.service", "timeout killed TERM", { RuntimeMaxUSec });
   expect(["1h", "infinity"].map(failure)).toEqual([null, "a.service failed with result timeout"]);
+});
+
+test("a lease is renewed again after one renewal has failed", async () => {
+  vi.spyOn(hosts[0].workers, "uptimeMs").mockImplementationOnce(() => {
+    throw new Error("EMFILE: too many open files");
+  });
+  await cluster.pass(20_000);
+  expect(running()).toEqual(["a.service", ""]);
+  expect(await hosts[0].module.command("wlbs.drain", { target: "worker:jobs" })).toMatchObject({
+    code: "ok",
+  });
+  await cluster.pass(5_000);
+  expect(running()).toEqual(["", "a.service"]);
 });

@@ -2,12 +2,13 @@
  * An in-memory cache of the enrolled nodes and the applied plan, reloaded after every change to the fleet. Node reports update the
  * cache immediately and are written to the database in batches.
  */
+
 import { compareNames, getOwn } from "@bulkhead/core/fleet";
 import { groupAddresses } from "@bulkhead/core/mscs";
 import type { NodePolicy, Plan } from "@bulkhead/core/plan";
 import { type Db, GroupCommit, type NodeRow, type NodeTelemetry, type PlanRow } from "@bulkhead/db";
+import { createSerialQueue } from "@bulkhead/runtime";
 import type { ChangeFeed } from "./change-feed.ts";
-import { Mutex } from "./mutex.ts";
 import { mscsPairs, wlbsClusters } from "./plan-clusters.ts";
 
 export interface AppliedPlan {
@@ -30,7 +31,7 @@ export class FleetCache {
   readonly #db: Pick<Db, "nodes" | "intent" | "telemetry">;
   readonly #feed: ChangeFeed;
   readonly #telemetry: GroupCommit<NodeTelemetry>;
-  readonly #mutex = new Mutex();
+  readonly #mutex = createSerialQueue();
   #next: Promise<void> | null = null;
   #changedNodes = new Set<string>();
   #nodes = new Map<string, NodeRow>();

@@ -1,6 +1,7 @@
 /** Code that both tiers share: names, a node's service, refusals and addresses. */
 
 export * from "./assert.ts";
+export * from "./backoff.ts";
 export * from "./bundle-guard.ts";
 export * from "./canonical.ts";
 export * from "./certificate.ts";

@@ -1,4 +1,5 @@
 /** Decides from bursts of echo requests whether this host's own link loses packets (docs/internals/front-internals.md). */
+import { backoffMs } from "../fleet/index.ts";
 import type { MemberView, WlbsStatus } from "./report.ts";
 
 export const echoCount = 100;
@@ -67,7 +68,7 @@ export function nextLinkQuality(
   const holdMs = isHeld
     ? before.holdMs
     : isRelapse
-      ? Math.min(2 * before.holdMs, holdLimitsMs.max)
+      ? backoffMs(1, { firstMs: before.holdMs, maxMs: holdLimitsMs.max })
       : holdLimitsMs.min;
   return { lossyTests, loss: { place: "own", percent }, faultyAt: now, holdMs };
 }

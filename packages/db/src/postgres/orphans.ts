@@ -5,6 +5,7 @@
 
 import { readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { processStat } from "@bulkhead/runtime/machine";
 import { NoEmbeddedServer } from "../errors.ts";
 
 const ownerFile = "bulkhead.owner";
@@ -77,14 +78,13 @@ function runningOwner(dataDir: string): number | null {
 
 /** The process's start time in clock ticks since boot, used to detect a reused PID. */
 function startTime(pid: number): string | null {
-  const stat = read(`/proc/${pid}/stat`);
-  return stat?.slice(stat.lastIndexOf(")") + 2).split(" ")[19] ?? null;
+  return processStat(pid)?.startTicks.toString() ?? null;
 }
 
 /** A zombie counts as dead. */
 export function isAlive(pid: number): boolean {
-  const stat = read(`/proc/${pid}/stat`);
-  return stat !== null && stat.slice(stat.lastIndexOf(")") + 2, stat.lastIndexOf(")") + 3) !== "Z";
+  const stat = processStat(pid);
+  return stat !== null && stat.state !== "Z";
 }
 
 function isPostmasterOf(pid: number, dataDir: string): boolean {

@@ -1,8 +1,10 @@
 /** Plans and their deployments. */
+
 import { cleanText } from "@bulkhead/core/audit";
 import type { DeploymentOutcome } from "@bulkhead/core/deployments";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { Intent, MscsIntent, PlanReport, WlbsIntent } from "@bulkhead/core/plan";
+import { createSerialQueue } from "@bulkhead/runtime/machine";
 import { afterRow, type Client, toDate, toJsonOrNull, toJsonText, toMs, toMsOrNull } from "../client.ts";
 import type { Deployment, DeploymentNode, Plan } from "../generated/client.ts";
 import { fromStored, toStored } from "./plan-report.ts";
@@ -88,22 +90,17 @@ export interface RevisionRow {
 
 export function planReads(client: Client) {
   // One at a time: plans that arrive together would be parsed in one turn of the event loop.
-  let previous: Promise<unknown> = Promise.resolve();
-  const inTurn = <T>(read: () => Promise<T>): Promise<T> => {
-    const result = previous.then(read);
-    previous = result.catch(() => {});
-    return result;
-  };
+  const reads = createSerialQueue();
   return {
     async get(id: string) {
-      const row = await inTurn(() => client.plan.findUnique({ where: { id } }));
+      const row = await reads.run(() => client.plan.findUnique({ where: { id } }));
       return row && planFromRow(row);
     },
     /** Newest first, starting after the plan `before`. Reads one at a time, because each can have megabytes. */
     async *list(before: string | null) {
       for (let last = before; ; ) {
         const cursor = afterRow(last);
-        const row = await inTurn(() =>
+        const row = await reads.run(() =>
           client.plan.findFirst({ orderBy: [{ createdAt: "desc" }, { id: "desc" }], ...cursor }),
         );
         if (!row) return;

@@ -1,12 +1,14 @@
 /** Looks for a running process by name, in /proc. It matches what `killall` or `pidof` would match. */
-import { readdirSync, readFileSync } from "node:fs";
+
+import { readdirSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { setImmediate as yieldToLoop } from "node:timers/promises";
 import type { ProbeOutcome } from "@bulkhead/core/probes";
+import { nameLimit, processStat } from "../process-stat.ts";
 
 interface Process {
   pid: string;
-  /** The kernel's name for it, which is cut to `commLength`. */
+  /** The kernel's name for it, which is cut to `nameLimit`. */
   comm: string;
   /** Changes when the process ID is reused, or the process starts another program. */
   identity: string;
@@ -14,8 +16,6 @@ interface Process {
   isKernelThread: boolean;
 }
 
-const commLength = 15;
-const kernelThreadFlag = 0x20_0000;
 /** Reading this many processes blocks the event loop for a few milliseconds. */
 const batchSize = 200;
 
@@ -49,20 +49,13 @@ export async function checkProcess(name: string): Promise<ProbeOutcome> {
 /** Null if it has exited. */
 function readProcess(pid: string | undefined): Process | null {
   if (pid === undefined) return null;
-  try {
-    const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
-    const end = stat.lastIndexOf(")");
-    const comm = stat.slice(stat.indexOf("(") + 1, end);
-    const fields = stat.slice(end + 2).split(" ", 20);
-    const [letter, flags, threads, startedAt] = [fields[0], fields[6], fields[17], fields[19]];
-    // A process whose first thread has exited looks like a zombie while its other threads run.
-    const isDead = letter === "X" || (letter === "Z" && threads === "1");
-    const state = isDead ? "dead" : letter === "T" ? "stopped" : "running";
-    const isKernelThread = (Number(flags) & kernelThreadFlag) !== 0;
-    return { pid, comm, identity: `${pid} ${startedAt} ${comm}`, state, isKernelThread };
-  } catch {
-    return null;
-  }
+  const stat = processStat(pid);
+  if (stat === null) return null;
+  const { name: comm, state: letter, threads, startTicks, isKernelThread } = stat;
+  // A process whose first thread has exited looks like a zombie while its other threads run.
+  const isDead = letter === "X" || (letter === "Z" && threads === 1);
+  const state = isDead ? "dead" : letter === "T" ? "stopped" : "running";
+  return { pid, comm, identity: `${pid} ${startTicks} ${comm}`, state, isKernelThread };
 }
 
 async function hasName(process: Process, name: string): Promise<boolean> {
@@ -70,7 +63,7 @@ async function hasName(process: Process, name: string): Promise<boolean> {
   if (process.isKernelThread) return false;
   const [program, ...rest] = await programsOf(process);
   // A script's name comes after its interpreter's.
-  return program === name || (process.comm === name.slice(0, commLength) && rest.includes(name));
+  return program === name || (process.comm === name.slice(0, nameLimit) && rest.includes(name));
 }
 
 /** Asynchronous, because reading a command line waits for a process that is stuck on its memory. */

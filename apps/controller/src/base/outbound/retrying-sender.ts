@@ -1,5 +1,5 @@
 /** Sends data to an external receiver, retrying with exponential backoff until everything is delivered. */
-import { maskUrlIn } from "@bulkhead/core/fleet";
+import { backoffMs, maskUrlIn } from "@bulkhead/core/fleet";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { describeFailure } from "./delivery-error.ts";
 import { Refused } from "./post.ts";
@@ -82,7 +82,7 @@ export class RetryingSender {
     const why = maskUrlIn(describeFailure(error), this.#options.url);
     const longestMs = error instanceof Refused && error.isPermanent ? retryMs.refused : retryMs.longest;
     if (!this.#failing) log.warn({ to, why }, `could not deliver ${what}; retrying`);
-    this.#waitMs = this.#failing ? Math.min(2 * this.#waitMs, longestMs) : retryMs.first;
+    this.#waitMs = this.#failing ? backoffMs(1, { firstMs: this.#waitMs, maxMs: longestMs }) : retryMs.first;
     this.#failing = { since: this.#failing?.since ?? clock.nowMs(), why };
     this.#nextMs = clock.monotonicMs() + Math.max(this.#waitMs, retryAfterMs(error, clock.nowMs()));
   }

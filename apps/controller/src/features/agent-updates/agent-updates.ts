@@ -9,9 +9,9 @@ import { type Message, paragraph, render, verbatim } from "@bulkhead/core/fleet"
 import { type AgentUpdate, type NodePolicy, nextUpdates } from "@bulkhead/core/plan";
 import type { JobRow, JobStepRow, NodeRow } from "@bulkhead/db";
 import { type AgentRelease, releaseName } from "@bulkhead/protocol";
+import { createSerialQueue } from "@bulkhead/runtime";
 import { eventBy, systemEvent } from "../../base/audit-events.ts";
 import type { ChangeFeed } from "../../base/change-feed.ts";
-import { Mutex } from "../../base/mutex.ts";
 import {
   type Conclusion,
   type FinalState,
@@ -58,7 +58,7 @@ export class AgentUpdates implements JobKind {
   #steps = new Map<string, JobStepRow>();
   /** Nodes that must wait because they are the last to serve their cluster. */
   #held = new Map<string, { why: string; since: number }>();
-  readonly #requests = new Mutex();
+  readonly #requests = createSerialQueue();
 
   constructor(options: AgentUpdatesOptions, latest: JobRow | null) {
     this.#options = options;

@@ -7,9 +7,8 @@ import type { Actor, AuditIntegrity } from "@bulkhead/api";
 import { type Checkpoint, checkCheckpoint, checkpointText, signedText } from "@bulkhead/core/audit";
 import { alteredLogFix, createProblem, type Problem } from "@bulkhead/core/problems";
 import type { Db } from "@bulkhead/db";
-import type { Clock, Logger } from "@bulkhead/runtime";
+import { type Clock, createSerialQueue, type Logger } from "@bulkhead/runtime";
 import { type AuditEntry, eventBy, systemEvent } from "../../base/audit-events.ts";
-import { Mutex } from "../../base/mutex.ts";
 import { writeSecret } from "../../base/secret-files.ts";
 import { type CheckpointState, readCheckpointState } from "./checkpoint-file.ts";
 
@@ -32,7 +31,7 @@ export interface LogGuardOptions {
 export class LogGuard {
   readonly #options: LogGuardOptions;
   readonly #key: string;
-  readonly #mutex = new Mutex();
+  readonly #mutex = createSerialQueue();
   readonly #stop = new AbortController();
   #memory: CheckpointState | null = null;
   /** Meanwhile the memory stays as it is, so a restart finds the fault again even if its event was removed. */
@@ -99,7 +98,7 @@ export class LogGuard {
 
   async settled(): Promise<void> {
     this.#stop.abort();
-    await this.#mutex.run(async () => {});
+    await this.#mutex.idle();
   }
 
   async #look({

@@ -1,9 +1,8 @@
 /** The failover history. Both nodes report their recent failovers, the database stores them, and each result is audited once. */
 import { type FailoverRecord, fromReported, type MscsStatus } from "@bulkhead/core/mscs";
 import type { Db } from "@bulkhead/db";
-import type { Clock, Logger } from "@bulkhead/runtime";
+import { type Clock, createSerialQueue, type Logger } from "@bulkhead/runtime";
 import { AttemptLimit } from "../../base/attempt-limit.ts";
-import { Mutex } from "../../base/mutex.ts";
 import { joinFailovers } from "./join-failovers.ts";
 import { recordOnce } from "./record-once.ts";
 
@@ -22,7 +21,7 @@ export interface FailoverHistoryOptions {
 export class FailoverHistory {
   readonly #options: FailoverHistoryOptions;
   readonly #limit: AttemptLimit;
-  readonly #mutex = new Mutex();
+  readonly #mutex = createSerialQueue();
   readonly #pairs = new Map<string, FailoverRecord[]>();
   /** The last record written for each `pair id`, so that an unchanged report causes no write. */
   readonly #written = new Map<string, string>();
@@ -54,7 +53,7 @@ export class FailoverHistory {
 
   /** Waits for pending writes. */
   async settled(): Promise<void> {
-    await this.#mutex.run(async () => {});
+    await this.#mutex.idle();
   }
 
   #keep(node: string, pair: string, record: FailoverRecord): void {

@@ -5,9 +5,8 @@
 import type { AuditOutcome } from "@bulkhead/core/audit";
 import type { MscsStatus, PairOperation } from "@bulkhead/core/mscs";
 import type { Db } from "@bulkhead/db";
-import type { Clock, Logger } from "@bulkhead/runtime";
+import { type Clock, createSerialQueue, type Logger } from "@bulkhead/runtime";
 import { AttemptLimit } from "../../base/attempt-limit.ts";
-import { Mutex } from "../../base/mutex.ts";
 import type { LiveFleet, Receipt } from "../../base/reports/live-fleet.ts";
 import { receiptOfReport } from "../../base/reports/receipts.ts";
 import type { OperationReviews } from "./operation-reviews.ts";
@@ -34,7 +33,7 @@ const outcomes: Record<Exclude<PairOperation["state"], "running">, AuditOutcome>
 export class OperationLog {
   readonly #options: OperationLogOptions;
   readonly #limit: AttemptLimit;
-  readonly #mutex = new Mutex();
+  readonly #mutex = createSerialQueue();
   readonly #told = new Set<string>();
 
   constructor(options: OperationLogOptions) {
@@ -70,7 +69,7 @@ export class OperationLog {
 
   /** Waits for pending writes. */
   async settled(): Promise<void> {
-    await this.#mutex.run(async () => {});
+    await this.#mutex.idle();
   }
 
   async #tell(row: { pair: string; node: string; act: PairOperation }, outcome: AuditOutcome): Promise<void> {

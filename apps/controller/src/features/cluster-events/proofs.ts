@@ -5,8 +5,8 @@ import { fencingFingerprint, type StoredProofs, serviceFingerprints } from "@bul
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import type { Plan } from "@bulkhead/core/plan";
 import type { Service } from "@bulkhead/core/services";
+import { createSerialQueue } from "@bulkhead/runtime";
 import type { Base } from "../../base/feature.ts";
-import { Mutex } from "../../base/mutex.ts";
 import { mscsPairs, wlbsClusters } from "../../base/plan-clusters.ts";
 
 type Options = Pick<Base, "db" | "fleetCache" | "feed">;
@@ -15,7 +15,7 @@ const settingKey = "drills.proofs";
 
 export class Proofs {
   readonly #options: Options;
-  readonly #writes = new Mutex();
+  readonly #writes = createSerialQueue();
   #stored: StoredProofs = { fencing: [], services: [] };
   #current: { plan: Plan | undefined; byService: Map<string, NonNullable<Service["proof"]>> } | null = null;
 

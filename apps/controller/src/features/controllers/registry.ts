@@ -2,9 +2,8 @@
 import type { Actor, ControllerView, Missing } from "@bulkhead/api";
 import { formatList } from "@bulkhead/core/fleet";
 import { type Db, rosterSetting } from "@bulkhead/db";
-import type { Clock, Logger } from "@bulkhead/runtime";
+import { type Clock, createSerialQueue, type Logger } from "@bulkhead/runtime";
 import { type AuditEntry, eventBy, systemEvent } from "../../base/audit-events.ts";
-import { Mutex } from "../../base/mutex.ts";
 import type { Greeting, Member, StoredControllers } from "./messages.ts";
 
 export interface ControllerRegistryOptions {
@@ -23,7 +22,7 @@ export class ControllerRegistry {
   readonly #members = new Map<string, StoredControllers["members"][number]>();
   /** Connected standbys, by `url`. */
   readonly #standbys = new Map<string, { channel: object; greeting: Greeting }>();
-  readonly #writes = new Mutex();
+  readonly #writes = createSerialQueue();
   #leftMs = Number.NEGATIVE_INFINITY;
   onChange: () => void = () => {};
 

@@ -14,8 +14,8 @@ import { maskedLinesOf, wordedLike } from "@bulkhead/core/released";
 import { withoutLiteralsOf } from "@bulkhead/core/secrets";
 import { type Db, type DeploymentRow, type PlanRow, RefusedByDatabase, type Tx } from "@bulkhead/db";
 import type { BundleSecrets } from "@bulkhead/protocol";
+import type { SerialQueue } from "@bulkhead/runtime";
 import { eventBy } from "../../base/audit-events.ts";
-import type { Mutex } from "../../base/mutex.ts";
 import { refuse } from "../jobs/job-events.ts";
 import type { ClusterSecrets } from "../secrets/cluster-secrets.ts";
 import { makeBundle } from "./bundles.ts";
@@ -34,7 +34,7 @@ export interface Applier extends Planner {
   clusterSecrets: ClusterSecrets;
   signingKey: KeyObject;
   /** Serializes building bundles and starting their rollouts. See `bundlesFor`. */
-  bundleMutex: Mutex;
+  bundleMutex: SerialQueue;
 }
 
 export interface ApplyRequest {

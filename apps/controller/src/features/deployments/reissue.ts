@@ -5,9 +5,8 @@
 import type { Refusal } from "@bulkhead/core/fleet";
 import { clustersOfNode } from "@bulkhead/core/plan";
 import type { Db } from "@bulkhead/db";
-import type { Logger } from "@bulkhead/runtime";
+import { createSerialQueue, type Logger } from "@bulkhead/runtime";
 import { AttemptLimit } from "../../base/attempt-limit.ts";
-import { Mutex } from "../../base/mutex.ts";
 import type { JobRunner } from "../jobs/job-runner.ts";
 import { type Applier, applyPlan, controllerActor, type NewPairKey } from "./apply.ts";
 import { runsPacemaker } from "./health.ts";
@@ -29,7 +28,7 @@ export interface ReissuerOptions {
 export class Reissuer {
   readonly #options: ReissuerOptions;
   /** Each plan builds on the one before it. */
-  readonly #mutex = new Mutex();
+  readonly #mutex = createSerialQueue();
   /** A node can ask for a new bundle, and each one makes other people's plans stale. */
   readonly #limit: AttemptLimit;
 

@@ -1,15 +1,16 @@
 /** Stores accepted risks, each change in one transaction with its audit event. */
+
 import type { Actor } from "@bulkhead/api";
 import { type Risk, type RiskAcceptance, withCurrentIds } from "@bulkhead/core/doctor";
+import { createSerialQueue } from "@bulkhead/runtime";
 import { eventBy, systemEvent } from "../../base/audit-events.ts";
 import type { Base } from "../../base/feature.ts";
-import { Mutex } from "../../base/mutex.ts";
 
 const setting = "accepted-risks";
 
 export class Acceptances {
   readonly #base: Pick<Base, "db" | "clock">;
-  readonly #mutex = new Mutex();
+  readonly #mutex = createSerialQueue();
 
   constructor(base: Pick<Base, "db" | "clock">) {
     this.#base = base;

@@ -1,6 +1,5 @@
 /** Shares expensive results between readers, so that many open consoles cause one inspection. */
-import type { Clock } from "@bulkhead/runtime";
-import { Mutex } from "../../base/mutex.ts";
+import { type Clock, createSerialQueue, type SerialQueue } from "@bulkhead/runtime";
 
 const ageMaxMs = 5 * 60_000;
 
@@ -11,7 +10,7 @@ export interface Dated<T> {
 }
 
 interface Slot<T> {
-  mutex: Mutex;
+  mutex: SerialQueue;
   last: (Dated<T> & { stamp: string; startedMs: number }) | null;
 }
 
@@ -29,7 +28,7 @@ export class RecentResults<T> {
     compute: () => Promise<T>,
   ): Promise<Dated<T>> {
     const oldestMs = this.#clock.monotonicMs() - (fresh ? 0 : ageMaxMs);
-    const slot = this.#slots.get(key) ?? { mutex: new Mutex(), last: null };
+    const slot = this.#slots.get(key) ?? { mutex: createSerialQueue(), last: null };
     this.#slots.set(key, slot);
     return slot.mutex.run(async () => {
       if (slot.last?.stamp === stamp && slot.last.startedMs > oldestMs) return slot.last;

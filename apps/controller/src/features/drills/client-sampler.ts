@@ -1,5 +1,7 @@
 /** Sends the checks that measure one step of a drill, four times a second. */
+
 import { ClientMeter, type Measurement, sampleEveryMs, unmeasured } from "@bulkhead/core/drills";
+import { createSerialQueue } from "@bulkhead/runtime";
 import type { Base } from "../../base/feature.ts";
 import type { ServicesFeature } from "../services/feature.ts";
 
@@ -11,7 +13,7 @@ export class ClientSampler {
   readonly #meters = new Map<string, ClientMeter>();
   /** By service. An entry without a meter has missed part of the step. */
   readonly #measurements: Map<string, Measurement>;
-  #counted: Promise<unknown> = Promise.resolve();
+  readonly #rounds = createSerialQueue();
   #cancel: (() => void) | null = null;
 
   /** `earlier` is what a former controller has measured. */
@@ -33,7 +35,7 @@ export class ClientSampler {
   /** Resolves when the checks in progress are counted. */
   async stop(): Promise<void> {
     this.#cancel?.();
-    await this.#counted;
+    await this.#rounds.idle();
   }
 
   #sample(services: readonly string[]): void {
@@ -44,7 +46,7 @@ export class ClientSampler {
       const round = meter
         .nextProbes()
         .map(async ({ observer, check }) => (await observers.check(observer, [check]))?.[0]);
-      this.#counted = this.#counted.then(async () => meter.add(at, await Promise.all(round)));
+      void this.#rounds.run(async () => meter.add(at, await Promise.all(round)));
     }
   }
 

@@ -16,9 +16,8 @@ import {
 } from "@bulkhead/core/plan";
 import { incidentDelayMs, placeId, plannedWorkMs, problemCodes, problemId } from "@bulkhead/core/problems";
 import type { Db } from "@bulkhead/db";
-import type { Clock, Logger } from "@bulkhead/runtime";
+import { type Clock, createSerialQueue, type Logger } from "@bulkhead/runtime";
 import { systemEvent } from "../../base/audit-events.ts";
-import { Mutex } from "../../base/mutex.ts";
 import { retentionMs } from "../cluster-events/failover-history.ts";
 
 /** Nodes need time to reconnect after the controller starts. Until then, the state of the fleet is unknown. */
@@ -54,7 +53,7 @@ const delaysMs = { immediately: 0, delayed: incidentDelayMs, overdue: plannedWor
 
 export class IncidentWatch {
   readonly #options: IncidentWatchOptions;
-  readonly #mutex = new Mutex();
+  readonly #mutex = createSerialQueue();
   readonly #startedMs: number;
   /** Policy changes by node, with the time when each was last seen in progress. */
   readonly #policyChanges = new Map<string, PolicyChange & { at: number }>();

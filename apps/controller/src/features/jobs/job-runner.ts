@@ -1,10 +1,11 @@
 /** Starts jobs, and resumes the unfinished ones when this controller starts or takes over. After a restore, it holds them instead. */
+
 import { randomUUID } from "node:crypto";
 import type { AuditEvent } from "@bulkhead/core/audit";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { Db, JobRow } from "@bulkhead/db";
+import { createSerialQueue } from "@bulkhead/runtime";
 import type { Base } from "../../base/feature.ts";
-import { Mutex } from "../../base/mutex.ts";
 import { ClusterLocks, type LockTarget } from "./cluster-locks.ts";
 import type { JobKind, LockHolder } from "./job-kind.ts";
 import { jobWriter } from "./job-writer.ts";
@@ -27,7 +28,7 @@ export class JobRunner {
   readonly #runs = new Set<Promise<void>>();
   #restore = noRestore;
   /** Orders resuming and canceling. */
-  readonly #decisions = new Mutex();
+  readonly #decisions = createSerialQueue();
 
   constructor({ db, feed, clock, log }: JobRunnerOptions) {
     this.#db = db;

@@ -1,10 +1,9 @@
 /** Drives one job to its end. Every change is stored before it takes effect, so the next controller can continue from any point. */
 import type { AuditEvent } from "@bulkhead/core/audit";
-import { type Refusal, render } from "@bulkhead/core/fleet";
+import { backoffMs, type Refusal, render } from "@bulkhead/core/fleet";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
-import type { Clock, Logger } from "@bulkhead/runtime";
+import { type Clock, createSerialQueue, type Logger } from "@bulkhead/runtime";
 import type { ChangeFeed } from "../../base/change-feed.ts";
-import { Mutex } from "../../base/mutex.ts";
 import type { ClusterLocks, LockRequest } from "./cluster-locks.ts";
 import {
   type CancelOptions,
@@ -26,7 +25,7 @@ import {
 import type { JobWrite } from "./job-writer.ts";
 import { type PollCheck, poll } from "./poll.ts";
 
-const retryAfterMs = { first: 1_000, max: 30_000 };
+const retryBackoff = { firstMs: 1_000, maxMs: 30_000 };
 
 export interface JobServices {
   locks: ClusterLocks;
@@ -50,7 +49,7 @@ export class RunningJob implements Job {
   readonly #statuses = new Map<JobStepRow, StepStatus>();
   readonly #cancel = new AbortController();
   /** Orders canceling, adding steps, starting a step and finishing. */
-  readonly #mutex = new Mutex();
+  readonly #mutex = createSerialQueue();
 
   constructor(row: JobRow, kind: JobKind, services: JobServices) {
     this.row = row;
@@ -94,7 +93,7 @@ export class RunningJob implements Job {
       } catch (error) {
         if (stop.aborted) return;
         log.error({ job: this.row.id, kind: this.row.kind, err: error }, "job interrupted; retrying");
-        const withinMs = Math.min(retryAfterMs.first * 2 ** failures++, retryAfterMs.max);
+        const withinMs = backoffMs(failures++, retryBackoff);
         this.isRetrying = true;
         await this.until(() => false, { withinMs, ignoresCancel: true }).catch(() => {});
         this.isRetrying = false;

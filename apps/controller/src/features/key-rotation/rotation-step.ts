@@ -1,7 +1,7 @@
 /** One step of a key rotation: changes the stored keys, deploys them to the hosts, and waits until every host has confirmed. */
 import { randomUUID } from "node:crypto";
 import type { AuditEvent } from "@bulkhead/core/audit";
-import { isSameJson, type Message, render } from "@bulkhead/core/fleet";
+import { backoffMs, isSameJson, type Message, render } from "@bulkhead/core/fleet";
 import type { JobStepRow } from "@bulkhead/db";
 import { systemEvent } from "../../base/audit-events.ts";
 import { wlbsPolicyOf } from "../../base/plan-clusters.ts";
@@ -16,7 +16,7 @@ import { say } from "./messages.ts";
 import { keyIdOf, keyIdsIn, progressOf, type StepProgress } from "./rotation-job.ts";
 
 /** A bundle that was refused, not confirmed or held back by a halted wave is issued again, with exponential backoff. */
-const retryAfterMs = { first: 30_000, max: 600_000 };
+const retryBackoff = { firstMs: 30_000, maxMs: 600_000 };
 
 export interface RotationOptions {
   applier: Applier;
@@ -120,8 +120,7 @@ export class RotationStep {
     const { applier } = this.#options;
     const { phase, generations: earlier } = this.progress;
     const generations = hosts.length === 0 ? {} : await this.#issue(hosts.map(({ node }) => node));
-    this.#retryAtMs =
-      applier.clock.monotonicMs() + Math.min(retryAfterMs.first * 2 ** this.#retries, retryAfterMs.max);
+    this.#retryAtMs = applier.clock.monotonicMs() + backoffMs(this.#retries, retryBackoff);
     await this.#job.updateStep(this.#step, { data: { phase, generations: { ...earlier, ...generations } } });
   }
 

@@ -1,4 +1,5 @@
 /** Tracks the nodes that are out of service on purpose, and gives each an automatic maintenance window while it is offline. */
+
 import {
   followReboot,
   hostPresence,
@@ -8,8 +9,8 @@ import {
   pairNodePresence,
   rebootWindow,
 } from "@bulkhead/core/incidents";
+import { createSerialQueue } from "@bulkhead/runtime";
 import type { Base } from "../../base/feature.ts";
-import { Mutex } from "../../base/mutex.ts";
 import { bestView, nodeReports } from "../../base/reports/pair-reports.ts";
 
 const settingKey = "planned-reboots";
@@ -18,7 +19,7 @@ type Options = Pick<Base, "db" | "fleetCache" | "live" | "clock" | "log">;
 
 export class PlannedReboots {
   readonly #options: Options;
-  readonly #mutex = new Mutex();
+  readonly #mutex = createSerialQueue();
   #nodes = new Map<string, PlannedReboot>();
   #isStored = true;
   #isSaving = false;

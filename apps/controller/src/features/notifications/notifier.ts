@@ -27,8 +27,7 @@ import {
 import type { Incident } from "@bulkhead/core/incidents";
 import { createProblem, type Problem } from "@bulkhead/core/problems";
 import type { Db, NoticeRow } from "@bulkhead/db";
-import type { Clock, Logger } from "@bulkhead/runtime";
-import { Mutex } from "../../base/mutex.ts";
+import { type Clock, createSerialQueue, type Logger, type SerialQueue } from "@bulkhead/runtime";
 import { Refused } from "../../base/outbound/post.ts";
 import { RetryingSender } from "../../base/outbound/retrying-sender.ts";
 import { digestSenders, type Notification, sendNotification } from "./send.ts";
@@ -54,7 +53,7 @@ interface ContactState {
   /** For unstored incidents. `outlet` may be waiting for a database that does not respond. */
   fallback: RetryingSender;
   /** The two outlets take turns, so that they do not both send the same message. */
-  sending: Mutex;
+  sending: SerialQueue;
   /** The value of the change counter when this contact point last had nothing left to send. */
   doneWith: number;
   /** When the next notification has to be repeated, on the monotonic clock. */
@@ -130,7 +129,7 @@ export class Notifier {
         ...common,
         forward: () => before.then(() => this.#sendUnstored(point, unstored)),
       }),
-      sending: new Mutex(),
+      sending: createSerialQueue(),
       doneWith: -1,
       nextRemindMs: Number.POSITIVE_INFINITY,
       messageTimes: [],

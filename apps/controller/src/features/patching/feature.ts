@@ -1,8 +1,8 @@
 /** Patch runs, and maintenance of one machine. Core decides every step; see docs/guides/patching.md. */
 
 import { refuseTaking } from "@bulkhead/core/patching";
+import { createSerialQueue } from "@bulkhead/runtime";
 import type { Base, Feature } from "../../base/feature.ts";
-import { Mutex } from "../../base/mutex.ts";
 import type { CommandsFeature } from "../commands/feature.ts";
 import type { JobsFeature } from "../jobs/feature.ts";
 import type { MaintenanceFeature } from "../maintenance/feature.ts";
@@ -59,7 +59,7 @@ export async function startPatching(
   const halts = new Halts(options);
   await base.failures.load("the halted patch runs", halts.open());
   // Two requests for the same machine must not both pass the plan.
-  const runs = { ...options, halts, starts: new Mutex() };
+  const runs = { ...options, halts, starts: createSerialQueue() };
   for (const kind of patchKinds) runner.register(new PatchJob(kind, runs));
   maintenance.addWindows(() => jobWindows(runner, base.clock.nowMs()));
   const services = { patch: patchService(runs) };

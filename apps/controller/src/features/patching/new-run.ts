@@ -1,11 +1,12 @@
 /** Turns a request into a stored and audited job, for patch runs and drills alike. */
+
 import type { Actor, Missing } from "@bulkhead/api";
 import { formatList, type Refusal } from "@bulkhead/core/fleet";
 import { type PatchPlan, type PatchRequest, type PlanFacts, selectMachines } from "@bulkhead/core/patching";
 import { coversCluster } from "@bulkhead/core/people";
 import { clustersOfNode } from "@bulkhead/core/plan";
 import type { Db, JobRow } from "@bulkhead/db";
-import type { Mutex } from "../../base/mutex.ts";
+import type { SerialQueue } from "@bulkhead/runtime";
 import { jobEvent, refuse } from "../jobs/job-events.ts";
 import { isUnfinished, jobLabel, type NewStep, namesOf, newJob } from "../jobs/job-kind.ts";
 import { type LiveStateOptions, patchFleet, runningRuns } from "./live-state.ts";
@@ -13,7 +14,7 @@ import type { NodeCommandOptions } from "./node-commands.ts";
 import { inputOf, type RunInput } from "./stored-run.ts";
 
 export type NewRunOptions = LiveStateOptions &
-  NodeCommandOptions & { db: Pick<Db, "jobs" | "audit">; starts: Mutex };
+  NodeCommandOptions & { db: Pick<Db, "jobs" | "audit">; starts: SerialQueue };
 /** The clusters of a limited role. */
 export type Within = readonly string[] | null;
 

@@ -2,13 +2,14 @@
  * Keys shared by the members of a cluster: WLBS heartbeat keys, Corosync authkeys, and certificates for witnesses and backups. They are
  * generated on first use, stored in DIR/secrets/cluster-secrets.json (mode 0600), and sent to nodes only in sealed form.
  */
+
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import type { KeyRotation } from "@bulkhead/api";
 import { getOwn } from "@bulkhead/core/fleet";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import type { BundleSecrets } from "@bulkhead/protocol";
-import { Mutex } from "../../base/mutex.ts";
+import { createSerialQueue } from "@bulkhead/runtime";
 import { readIfPresent, writeSecret } from "../../base/secret-files.ts";
 import { StartupError } from "../../base/startup-error.ts";
 import {
@@ -65,7 +66,9 @@ export class ClusterSecrets {
   readonly #file: string;
   #stored: Stored = { heartbeatKeys: {}, corosyncAuthkeys: {} };
   readonly #nowMs: () => number;
-  readonly #certificates = new Mutex();
+  readonly #certificates = createSerialQueue();
+  readonly #saves = createSerialQueue();
+  /** The result of the latest save. */
   #saved: Promise<void> = Promise.resolve();
   #copy: SharedCopy | null = null;
 
@@ -224,15 +227,13 @@ export class ClusterSecrets {
 
   /** Writes are serialized, because two deployments may need keys at the same time. */
   #save(): Promise<void> {
-    this.#saved = this.#saved
-      .catch(() => undefined)
-      .then(async () => {
-        this.#stored.revision = (this.#stored.revision ?? 0) + 1;
-        const text = JSON.stringify(this.#stored);
-        // Write the copy first: a controller that has lost the database must not get ahead of it.
-        await this.#copy?.write(text);
-        await writeSecret(this.#file, text);
-      });
+    this.#saved = this.#saves.run(async () => {
+      this.#stored.revision = (this.#stored.revision ?? 0) + 1;
+      const text = JSON.stringify(this.#stored);
+      // Write the copy first: a controller that has lost the database must not get ahead of it.
+      await this.#copy?.write(text);
+      await writeSecret(this.#file, text);
+    });
     return this.#saved;
   }
 }

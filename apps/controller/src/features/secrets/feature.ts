@@ -1,6 +1,6 @@
 /** Cluster keys, and the named secrets that fleet files refer to. */
+import { createSerialQueue, type SerialQueue } from "@bulkhead/runtime";
 import type { Base, Feature } from "../../base/feature.ts";
-import { Mutex } from "../../base/mutex.ts";
 import { ClusterSecrets } from "./cluster-secrets.ts";
 import { NamedSecrets } from "./named-secrets.ts";
 import { sealedCopy } from "./sealed-copy.ts";
@@ -10,7 +10,7 @@ export interface SecretsFeature extends Feature {
   clusterSecrets: ClusterSecrets;
   namedSecrets: NamedSecrets;
   /** Held while a plan is applied or a secret is changed, so that no secret changes between a plan's check and its bundles. */
-  bundleMutex: Mutex;
+  bundleMutex: SerialQueue;
 }
 
 export async function startSecrets(base: Base): Promise<SecretsFeature> {
@@ -19,7 +19,7 @@ export async function startSecrets(base: Base): Promise<SecretsFeature> {
   await clusterSecrets.share(sealedCopy(db, secrets.signingKey));
   const namedSecrets = new NamedSecrets(db, fleetCache);
   await namedSecrets.load();
-  const bundleMutex = new Mutex();
+  const bundleMutex = createSerialQueue();
   const services = { secrets: secretsService({ ...base, namedSecrets, bundleMutex }) };
   return { clusterSecrets, namedSecrets, bundleMutex, services: () => services };
 }

@@ -4,16 +4,15 @@ import type { Actor, SecretName, SecretsContext, SecretView } from "@bulkhead/ap
 import type { Refusal } from "@bulkhead/core/fleet";
 import { compareNames, createRefusal } from "@bulkhead/core/fleet";
 import type { Db, SecretRow } from "@bulkhead/db";
-import type { Clock } from "@bulkhead/runtime";
+import type { Clock, SerialQueue } from "@bulkhead/runtime";
 import { type AuditEntry, eventBy, refusalDetail } from "../../base/audit-events.ts";
-import type { Mutex } from "../../base/mutex.ts";
 import type { NamedSecrets } from "./named-secrets.ts";
 
 export interface SecretsServiceOptions {
   db: Pick<Db, "audit" | "change">;
   namedSecrets: NamedSecrets;
   /** Prevents a secret from changing between a plan's check and the creation of its bundles. */
-  bundleMutex: Mutex;
+  bundleMutex: SerialQueue;
   clock: Clock;
 }
 

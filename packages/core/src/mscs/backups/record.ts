@@ -1,4 +1,5 @@
 /** What the controller remembers about the backups that it has started, and when the next backup or restore test is due. */
+import { backoffMs } from "../../fleet/index.ts";
 import type { BackupReport } from "./report.ts";
 
 export interface BackupFailure {
@@ -62,7 +63,8 @@ export function withBackupOutcome(record: BackupRecord, outcome: BackupOutcome):
   }
   const lastFailure = { at, message: failure.message, job };
   // A test that has failed is expensive to repeat, and rarely passes without an admin.
-  const pauseMs = Math.min((failure.isTestVerdict ? hourMs : minuteMs) * 4 ** record.failures, dayMs);
+  const firstMs = failure.isTestVerdict ? hourMs : minuteMs;
+  const pauseMs = backoffMs(record.failures, { firstMs, maxMs: dayMs, factor: 4 });
   return {
     ...next,
     ...(failure.isTestVerdict && { testFailure: lastFailure }),

@@ -2,6 +2,7 @@
  * Decides which hosts belong in the cluster. The reasons for excluding a host are shown to the admin, so each one names the host
  * and what is wrong with it.
  */
+import { backoffMs } from "../../fleet/index.ts";
 import type { Heartbeat, MemberId } from "../state/messages.ts";
 import type { Peer } from "../state/peers.ts";
 import { type Draft, includes, memberKey, self, timing, type WlbsState } from "../state/state.ts";
@@ -183,7 +184,7 @@ export function excludeMembers(draft: Draft, members: readonly MemberId[]): void
     const key = memberKey(member);
     const node = others.peers.get(key)?.beat.node ?? `host ${member.hostId}`;
     const times = (others.shunned.get(key)?.times ?? 0) + 1;
-    const shunMs = Math.min(EXCLUSION_MS_MAX, timing(draft.s).detectMs * 2 ** (times + 1));
+    const shunMs = backoffMs(times + 1, { firstMs: timing(draft.s).detectMs, maxMs: EXCLUSION_MS_MAX });
     others.shunned.set(key, { until: draft.now + shunMs, node, times });
   }
 }

@@ -1,4 +1,5 @@
 /** Keeps a host out of a rule for longer each time if its probe keeps failing and recovering, because every failure costs clients. */
+import { backoffMs } from "../../fleet/index.ts";
 import type { ProbeResult, Relapses } from "../state/observations.ts";
 import { type Draft, hasShare, type WlbsState } from "../state/state.ts";
 import { sharesOf } from "../table/shares.ts";
@@ -9,12 +10,12 @@ import { flagsOf } from "./rule-flags.ts";
 const RELAPSE_MS = 300_000;
 /** Two failures can be an admin's two restarts. */
 const FREE_FAILURES = 2;
-const holdLimitsMs = { min: 15_000, max: 600_000 };
+const holdBackoff = { firstMs: 15_000, maxMs: 600_000 };
 
 /** For how long the rule's probe must pass before the host takes clients again. */
 export function holdMsOf({ seen }: WlbsState, rule: string): number {
   const repeats = (seen.relapses.get(rule)?.count ?? 0) - FREE_FAILURES;
-  return repeats > 0 ? Math.min(holdLimitsMs.max, holdLimitsMs.min * 2 ** (repeats - 1)) : 0;
+  return repeats > 0 ? backoffMs(repeats - 1, holdBackoff) : 0;
 }
 
 function hasHealthyPeer(s: WlbsState, name: string, now: number): boolean {

@@ -2,6 +2,7 @@
  * Turns decisions into the kernel's desired state for each rule's buckets: releasing, taking, trimming and blocking them.
  */
 
+import { backoffMs } from "../../fleet/index.ts";
 import { getOwn } from "../../fleet/records.ts";
 import { mappingDigest, ruleKey } from "../policy.ts";
 import type { StoredPolicy } from "../state/identity.ts";
@@ -213,7 +214,7 @@ export function installed(draft: Draft, generation: number, error: string | null
     return;
   }
   const tries = (s.kernel.fault?.tries ?? 0) + 1;
-  const waitMs = Math.min(RETRY_MS_MAX, 1000 * 2 ** (tries - 1));
+  const waitMs = backoffMs(tries - 1, { firstMs: 1000, maxMs: RETRY_MS_MAX });
   s.kernel.fault = { message: error, retryAt: now + waitMs, tries };
   s.kernel.dirty = true;
   log(draft, "error", `the kernel rejected the data plane: ${error}; retrying in ${waitMs / 1000} s`);

@@ -1,4 +1,5 @@
 /** Judges the runs of a worker's unit on the host that holds it: when to start it, when it counts as running, and when to give it up. */
+import { backoffMs } from "../../fleet/index.ts";
 import type { WorkerFailure } from "../types.ts";
 
 /** A host gives a worker up after this many failures in a row. A retry has only one attempt. */
@@ -6,7 +7,7 @@ const FAILURES_MAX = 3;
 /** After a failure, a service counts as running once it has been active this long, and as recovered after `RECOVERED_MS`. */
 const STEADY_MS = 10_000;
 const RECOVERED_MS = 60_000;
-const BACKOFF_MS = { first: 10_000, max: 300_000 };
+const BACKOFF = { firstMs: 10_000, maxMs: 300_000 };
 
 export interface RunRecord {
   /** The failures since the last clean exit, recovery or retry. */
@@ -72,8 +73,8 @@ function whileActive(record: RunRecord, { now, unit }: RunObservation): RunRecor
 export function judgeRuns(before: RunRecord, seen: RunObservation): RunRecord {
   const record = withExits(before, seen);
   if (record.failures >= (record.rounds === 0 ? FAILURES_MAX : 1)) {
-    const backoffMs = Math.min(BACKOFF_MS.max, BACKOFF_MS.first * 2 ** record.rounds);
-    return { ...afterStop(record), failures: 0, rounds: record.rounds + 1, retryAt: seen.now + backoffMs };
+    const retryAt = seen.now + backoffMs(record.rounds, BACKOFF);
+    return { ...afterStop(record), failures: 0, rounds: record.rounds + 1, retryAt };
   }
   if (seen.activity === "active") return whileActive(record, seen);
   // `isRunning` lasts from a clean exit to the restart, so that a periodic restart is no outage.

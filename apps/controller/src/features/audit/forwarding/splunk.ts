@@ -1,15 +1,17 @@
 /** Splunk's HTTP Event Collector (HEC), with indexer acknowledgment if the token has it enabled. */
+
 import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { splunkEvent } from "@bulkhead/core/audit";
+import { backoffMs } from "@bulkhead/core/fleet";
 import * as z from "zod";
 import type { HttpResponse } from "../../../base/outbound/http-client.ts";
 import { post, Refused, readJson } from "../../../base/outbound/post.ts";
 import { type Destination, EventRefused, httpBatch, type Sender } from "./sender.ts";
 
 /** Splunk suggests sending again after five minutes without an acknowledgment. */
-const ackMs = { first: 250, longest: 10_000, total: 300_000 };
+const ackMs = { firstMs: 250, maxMs: 10_000, total: 300_000 };
 
 const api = "Splunk's HTTP Event Collector";
 
@@ -45,8 +47,8 @@ export function splunkSender({ url, format, token, tls }: Destination): Sender {
       signal,
     };
     const deadline = performance.now() + ackMs.total;
-    for (let waitMs = ackMs.first; ; waitMs = Math.min(2 * waitMs, ackMs.longest)) {
-      await sleep(waitMs, undefined, { signal });
+    for (let polls = 0; ; polls++) {
+      await sleep(backoffMs(polls, ackMs), undefined, { signal });
       const isLast = performance.now() >= deadline;
       try {
         if (readJson(await post(request), ackStatus, api).acks[id]) return;

@@ -1,9 +1,11 @@
 /** Moves a worker: drains it on the hosts that must not get it, and enables it there again as soon as another host is elected. */
+
 import type { Actor, ApiContext, CommandOutcome, WorkerMoveRequest } from "@bulkhead/api";
 import { findName, formatList, shellLine } from "@bulkhead/core/fleet";
 import { handoverMaxMs, refuseWorkerMove, serviceId, workerHostOf } from "@bulkhead/core/services";
 import { formatRuleTarget } from "@bulkhead/core/wlbs";
 import type { CommandResult } from "@bulkhead/protocol";
+import { createSerialQueue, type SerialQueue } from "@bulkhead/runtime";
 import { auditCommand, auditRefusals, outcomeOf } from "../outcomes.ts";
 import { command, resolveTargets, type WlbsServiceOptions } from "./service.ts";
 import {
@@ -35,16 +37,15 @@ const responseMaxMs = 200_000;
 
 export function workerMover(options: Options): MoveWorker {
   /** Two moves at once could drain the worker on every host. */
-  const queues = new Map<string, Promise<unknown>>();
+  const queues = new Map<string, SerialQueue>();
   return async (actor, request) => {
     const key = serviceId(request.cluster, request.worker).toLowerCase();
-    const run = (): ReturnType<MoveWorker> => moveWorker(options, actor, request);
-    const result = (queues.get(key) ?? Promise.resolve()).then(run, run);
-    queues.set(key, result);
+    const queue = queues.get(key) ?? createSerialQueue();
+    queues.set(key, queue);
     try {
-      return await result;
+      return await queue.run(() => moveWorker(options, actor, request));
     } finally {
-      if (queues.get(key) === result) queues.delete(key);
+      if (queue.isIdle()) queues.delete(key);
     }
   };
 }

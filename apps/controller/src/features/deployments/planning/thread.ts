@@ -2,12 +2,13 @@
  * Runs work on fleet files in a worker thread, one task at a time. On the main thread, a large file would delay every request and
  * make agent links time out.
  */
+
 import { once } from "node:events";
 import { join } from "node:path";
 import { deserialize } from "node:v8";
 import { Worker } from "node:worker_threads";
+import { createSerialQueue } from "@bulkhead/runtime";
 import { TRPCError } from "@trpc/server";
-import { Mutex } from "../../../base/mutex.ts";
 import { installedVersion, productDir } from "../../../base/paths.ts";
 import type { Tasks } from "./tasks.ts";
 
@@ -31,7 +32,7 @@ const largeResultBytes = 250_000;
 
 export class PlanningThread {
   readonly #limits: ThreadLimits;
-  readonly #mutex = new Mutex();
+  readonly #mutex = createSerialQueue();
   #worker: Worker | null = null;
   #hasGrown = false;
   #idle: NodeJS.Timeout | undefined;

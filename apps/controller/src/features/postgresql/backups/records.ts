@@ -1,7 +1,8 @@
 /** Stores the record of each database whose backups Bulkhead takes. */
+
 import { type BackupRecord, type MscsGroup, newBackupRecord, stanzaOf } from "@bulkhead/core/mscs";
+import { createSerialQueue } from "@bulkhead/runtime";
 import type { Base } from "../../../base/feature.ts";
-import { Mutex } from "../../../base/mutex.ts";
 
 const setting = "database-backups";
 
@@ -13,7 +14,7 @@ export function repositoryIdOf(pair: string, group: MscsGroup): string {
 
 export class BackupRecords {
   readonly #base: Pick<Base, "db" | "feed">;
-  readonly #writes = new Mutex();
+  readonly #writes = createSerialQueue();
   /** By the service's ID. */
   #records = new Map<string, BackupRecord>();
 

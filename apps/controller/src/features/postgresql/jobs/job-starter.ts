@@ -1,9 +1,10 @@
 /** Starts database jobs one at a time, and audits each request. */
+
 import type { Actor } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
 import type { Refusal } from "@bulkhead/core/fleet";
+import { createSerialQueue } from "@bulkhead/runtime";
 import { eventBy } from "../../../base/audit-events.ts";
-import { Mutex } from "../../../base/mutex.ts";
 import { refuse } from "../../jobs/job-events.ts";
 import type { RunningJob } from "../../jobs/running-job.ts";
 import type { Database, Sources } from "../database.ts";
@@ -33,7 +34,7 @@ export function runningBackupJob({ runner }: Sources, { id }: Database): Running
 
 export class JobStarter {
   readonly #sources: Sources;
-  readonly #starts = new Mutex();
+  readonly #starts = createSerialQueue();
 
   constructor(sources: Sources) {
     this.#sources = sources;
