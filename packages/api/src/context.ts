@@ -63,8 +63,8 @@ export interface CommandOutcome {
 /** The object that a call names does not exist: HTTP 404. */
 export interface Missing {
   missing: string;
-  cure: string;
-  /** Names to suggest instead of `cure`. */
+  fix: string;
+  /** Names to suggest instead of `fix`. */
   similar?: string[];
 }
 

@@ -8,7 +8,7 @@ import { overridableRules } from "./context.ts";
 /** The name of a new node, checked against the naming rules. */
 export const nodeNameInput = z.string().superRefine((text, context) => {
   const problem = nameProblem("node", text);
-  if (problem) context.addIssue({ code: "custom", message: `${problem.message}. ${problem.cure}` });
+  if (problem) context.addIssue({ code: "custom", message: `${problem.message}. ${problem.fix}` });
 });
 
 /** The name of an existing node, cluster, group or resource. Loosely checked, because a failed lookup lists the valid names. */

@@ -119,7 +119,7 @@ function changedRole(caller: Caller): Refusal {
   return createRefusal("B-role", [], {
     message: `Your role is now ${grantText(caller)}`,
     reason: "This stream was opened with a different role.",
-    cure: "Reconnect.",
+    fix: "Reconnect.",
   });
 }
 
@@ -150,7 +150,7 @@ export function refuseInput(refusals: readonly Refusal[]): never {
 }
 
 /** Throws 404 with a message that names the missing object and the fix. */
-export function notFound(what: string, cure: string, similar: readonly string[] = []): never {
-  const message = `${what} was not found. ${didYouMean(similar) ?? cure}`;
+export function notFound(what: string, fix: string, similar: readonly string[] = []): never {
+  const message = `${what} was not found. ${didYouMean(similar) ?? fix}`;
   throw Object.assign(new TRPCError({ code: "NOT_FOUND", message }), similar.length > 0 && { similar });
 }

@@ -1,5 +1,6 @@
 /** Builds the refusal for two claims that a constraint of the wall has rejected. */
-import type { Refusal } from "@bulkhead/core/fleet";
+
+import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
 import { objectsIn, ruleOfUses } from "@bulkhead/core/released";
 
 /**
@@ -16,27 +17,21 @@ export function conflictRefusal(detail: string): Refusal | null {
 }
 
 function nodeConflict(node: string, wanted: string, held: string): Refusal {
-  return {
-    rule: "R1",
-    severity: "error",
-    objects: [{ kind: "node", name: node }, ...objectsIn(held), ...objectsIn(wanted)],
+  return createRefusal("R1", [{ kind: "node", name: node }, ...objectsIn(held), ...objectsIn(wanted)], {
     message: `Node ${node} is ${held} and cannot also be ${wanted}`,
     reason: "WLBS and MSCS must be on different nodes (KB Q223157).",
-    cure: `Keep ${node} where it runs now, and use another machine for the new role.`,
-  };
+    fix: `Keep ${node} where it runs now, and use another machine for the new role.`,
+  });
 }
 
 function addressConflict(address: string, wanted: string, held: string): Refusal {
   const rule = ruleOfUses([wanted, held]);
-  return {
-    rule,
-    severity: "error",
-    objects: [{ kind: "address", name: address }, ...objectsIn(wanted), ...objectsIn(held)],
+  return createRefusal(rule, [{ kind: "address", name: address }, ...objectsIn(wanted), ...objectsIn(held)], {
     message: `${address} cannot be ${wanted} because it is already ${held}`,
     reason:
       rule === "R4"
         ? "An MSCS address must never be a WLBS virtual IP (KB Q223157)."
         : "An address can be used only once in the fleet.",
-    cure: "Keep the address where it is in use now, and choose a free one for the new use.",
-  };
+    fix: "Keep the address where it is in use now, and choose a free one for the new use.",
+  });
 }

@@ -23,7 +23,7 @@ const charactersPerValue = 500;
 export interface AliasError {
   offset: number;
   message: string;
-  cure: string;
+  fix: string;
 }
 
 export function expandAliases(document: Document): AliasError | null {
@@ -52,12 +52,12 @@ function aliasErrorText(name: string, { isKnown, added }: { isKnown: boolean; ad
   if (!isKnown)
     return {
       message: `anchor &${name} is not defined before this point`,
-      cure: `Add &${name} before the value that you want to reuse, or write the value out.`,
+      fix: `Add &${name} before the value that you want to reuse, or write the value out.`,
     };
   if (added <= aliasedValuesMax) return null;
   return {
     message: `the aliases (*name) in this file expand to more than ${aliasedValuesMax} values`,
-    cure: "Write the value out.",
+    fix: "Write the value out.",
   };
 }
 

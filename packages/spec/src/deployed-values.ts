@@ -1,5 +1,6 @@
 /** Keeps deployed values readable after the schema has become stricter. A new check in the schema needs no code for this. */
-import type { Refusal } from "@bulkhead/core/fleet";
+
+import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
 import { asAlreadyDeployed } from "@bulkhead/core/plan";
 import type { Problem } from "./problem.ts";
 import type { Issue } from "./unions.ts";
@@ -15,14 +16,17 @@ export function issueKey(issue: Issue, file: unknown): string | null {
   return JSON.stringify(issue, issueData) + JSON.stringify([value]);
 }
 
-export function outdatedWarning({ path, line, message, cure }: Problem): Refusal {
+export function outdatedWarning({ path, line, message, fix }: Problem): Refusal {
   const [tier, name] = path.split(".");
-  return asAlreadyDeployed({
-    rule: "B-outdated",
-    severity: "error",
-    objects: name === undefined ? [] : [{ kind: tier === "wlbs" ? "wlbs-cluster" : "mscs-cluster", name }],
-    message: `${path || `Line ${line}`}: ${message}`,
-    reason: "This version no longer accepts that in a new setting.",
-    cure,
-  });
+  return asAlreadyDeployed(
+    createRefusal(
+      "B-outdated",
+      name === undefined ? [] : [{ kind: tier === "wlbs" ? "wlbs-cluster" : "mscs-cluster", name }],
+      {
+        message: `${path || `Line ${line}`}: ${message}`,
+        reason: "This version no longer accepts that in a new setting.",
+        fix,
+      },
+    ),
+  );
 }

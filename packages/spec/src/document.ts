@@ -96,7 +96,7 @@ function keyErrors(document: Document): LocatedError[] {
           continue;
         }
         const name = String(key.value);
-        const words = { message: `${name} appears twice`, cure: "Remove the duplicate." };
+        const words = { message: `${name} appears twice`, fix: "Remove the duplicate." };
         if (seen.has(name)) faults.push({ offset, words });
         seen.add(name);
       }
@@ -107,12 +107,12 @@ function keyErrors(document: Document): LocatedError[] {
 
 const placeholder: ErrorText = {
   message: "this looks like a template whose {{ placeholders }} were not filled in",
-  cure: "Replace the placeholder with its value, or render the template first.",
+  fix: "Replace the placeholder with its value, or render the template first.",
 };
 
 const noName: ErrorText = {
   message: "expected a field name, but found a list",
-  cure: "Write the field as name: value.",
+  fix: "Write the field as name: value.",
 };
 
 interface Lookalike extends LocatedError {

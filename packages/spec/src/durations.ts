@@ -32,6 +32,6 @@ export function explainDuration(field: string, text: string): ErrorText | null {
   const value = (Number(count) * factor) / unit.ms;
   return {
     message: `${field} takes a number of ${unit.name}, not ${text}`,
-    cure: Number.isInteger(value) ? `Write ${value}.` : `Write a whole number of ${unit.name}.`,
+    fix: Number.isInteger(value) ? `Write ${value}.` : `Write a whole number of ${unit.name}.`,
   };
 }

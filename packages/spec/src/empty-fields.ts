@@ -1,5 +1,6 @@
 /** An empty field is treated as omitted. The intent has no trace of it, so the warning is created here. */
-import type { ObjectRef, Refusal } from "@bulkhead/core/fleet";
+
+import { createWarning, type ObjectRef, type Refusal } from "@bulkhead/core/fleet";
 import type { OmittedFields } from "./coercion.ts";
 
 const reason = "YAML reads a missing value, null, ~ and text that starts with # as no value.";
@@ -15,21 +16,15 @@ export function emptyFieldWarnings(leftOut: OmittedFields): Refusal[] {
       rule !== undefined &&
       /^wlbs\.[^.]+\.rules\.[^.]+\.(?:probe|probes\.\d+)\.https?\.contains$/.test(path)
     )
-      return {
-        rule: "B-probe-text",
-        severity: "warn",
-        objects: [...objects, { kind: "port-rule", name: rule }],
+      return createWarning("B-probe-text", [...objects, { kind: "port-rule", name: rule }], {
         message: `The probe of rule ${rule} in ${cluster} accepts any response body, because contains is empty`,
         reason,
-        cure: 'Write the expected text in quotes, for example contains: "ready", or remove contains.',
-      };
-    return {
-      rule: "B-empty",
-      severity: "warn",
-      objects: [...objects, { kind: "fleet", name: path.slice(0, 512) }],
+        fix: 'Write the expected text in quotes, for example contains: "ready", or remove contains.',
+      });
+    return createWarning("B-empty", [...objects, { kind: "fleet", name: path.slice(0, 512) }], {
       message: `${path} is empty, so it has its default value`,
       reason,
-      cure: "Write the value, or remove the field.",
-    };
+      fix: "Write the value, or remove the field.",
+    });
   });
 }

@@ -68,7 +68,7 @@ function explainIssue(issue: Issue, { document, lines, leftOut }: ParseContext):
   if (issue.code === "invalid_key") {
     // The nested issue comes from the name check and explains what is wrong with the key.
     const [inKey = issue] = issue.issues;
-    return [at(keyOffset(document, parentPath, name), { message: inKey.message, cure: fixFor(inKey) })];
+    return [at(keyOffset(document, parentPath, name), { message: inKey.message, fix: fixFor(inKey) })];
   }
   const offset = leftOut.get(path.join(".")) ?? offsetOf(document, path);
   // List indexes mean nothing to the author, so use the nearest field name.
@@ -82,7 +82,7 @@ function explainUnknownKey(path: Path, key: string): ErrorText {
   const likely = suggestField(path, key);
   return {
     message: `unknown field ${key}`,
-    cure:
+    fix:
       likely === null
         ? "Remove it or correct its spelling. See docs/reference/fields.md for the valid fields."
         : `Write ${likely}.`,
@@ -105,14 +105,14 @@ function explainComma(document: Document, path: Path, key: string): ErrorText {
   const end = rest.findIndex(({ value }) => value !== null);
   const { key: field, value } = map.items[first] ?? {};
   if (!isScalar(value) || typeof value.value === "number")
-    return { message: `${key} has no value`, cure: `Add a value for ${key}.` };
+    return { message: `${key} has no value`, fix: `Add a value for ${key}.` };
   const texts = [
     value.source ?? String(value.value),
     ...rest.slice(0, end < 0 ? rest.length : end).map(({ key }) => String(key)),
   ];
   return {
     message: `inside { }, a comma ends the value of ${String(field)}, so ${key} is read as a separate field`,
-    cure: `Write ${String(field)}: "${texts.join(",")}" in quotes.`,
+    fix: `Write ${String(field)}: "${texts.join(",")}" in quotes.`,
   };
 }
 
@@ -122,13 +122,13 @@ function indexOf(map: YAMLMap, name: string): number {
 
 function explainControlCharacter(name: string, value: string): ErrorText | null {
   const found = controlCharacterIn(value);
-  return found && { message: `${name} contains ${found.name}`, cure: `${found.reason} ${found.cure}` };
+  return found && { message: `${name} contains ${found.name}`, fix: `${found.reason} ${found.fix}` };
 }
 
 function explainValue(issue: Issue, node: unknown, name: string): ErrorText {
   if (issue.code === "invalid_value" && node === undefined)
-    return { message: `the field ${name} is missing`, cure: `Write ${name}: ${issue.values.join(" or ")}.` };
-  if (isMissing(issue)) return { message: `the field ${name} is missing`, cure: `Add ${name} here.` };
+    return { message: `the field ${name} is missing`, fix: `Write ${name}: ${issue.values.join(" or ")}.` };
+  if (isMissing(issue)) return { message: `the field ${name} is missing`, fix: `Add ${name} here.` };
   const isEmpty = isScalar(node) && node.value === null;
   // Zod sees a key written with "?", but a lookup by path does not find it.
   if (issue.code !== "custom" && (isEmpty || (node === undefined && issue.message.startsWith("Invalid"))))
@@ -150,16 +150,16 @@ function explainValue(issue: Issue, node: unknown, name: string): ErrorText {
   )
     return {
       message: `${name} takes one value, not a map`,
-      cure: `Write the value directly after "${name}:".`,
+      fix: `Write the value directly after "${name}:".`,
     };
   // A custom message from the schema is more specific than a type error, so replace only zod's default.
   if (issue.code === "invalid_type" && issue.message.startsWith("Invalid"))
     return explainType(issue.expected, node, name);
-  const [message, cure] = [messageOf(issue, node, name), fixFor(issue)];
+  const [message, fix] = [messageOf(issue, node, name), fixFor(issue)];
   // A custom message that describes the valid values is used as the fix.
-  if (cure !== seeExample || !/^(write|set|expected) /.test(message)) return { message, cure };
+  if (fix !== seeExample || !/^(write|set|expected) /.test(message)) return { message, fix };
   const fault = node === undefined ? `the field ${name} is missing` : `${name} cannot be ${textOf(node)}`;
-  return { message: fault, cure: sentence(message) };
+  return { message: fault, fix: sentence(message) };
 }
 
 /** Rewrites zod's default messages, and keeps the schema's custom ones. */
@@ -180,9 +180,9 @@ function explainEmpty(name: string): ErrorText {
   if (name === "rules")
     return {
       message: "rules is empty",
-      cure: "Remove the line to get the default rule for all ports, or write rules: {} for no rules.",
+      fix: "Remove the line to get the default rule for all ports, or write rules: {} for no rules.",
     };
-  return { message: `${name} has no value`, cure: `Add a value for ${name}, or remove the field.` };
+  return { message: `${name} has no value`, fix: `Add a value for ${name}, or remove the field.` };
 }
 
 function isOneValue(issue: Issue): boolean {
@@ -194,7 +194,7 @@ function explainList(items: string[], name: string): ErrorText {
   const [only, ...others] = items;
   return {
     message: `${name} takes one value, not a list`,
-    cure:
+    fix:
       only === undefined || others.length > 0
         ? "Write a single value, without brackets."
         : `Write ${name}: ${only}.`,
@@ -206,25 +206,25 @@ function explainType(expected: string, node: unknown, name: string): ErrorText {
   const text = textOf(node);
   switch (expected) {
     case "boolean":
-      return { message: `${name} must be true or false, not ${text}`, cure: booleanFix(text) };
+      return { message: `${name} must be true or false, not ${text}`, fix: booleanFix(text) };
     case "int":
     case "number":
       return {
         message: `${name} takes a whole number, not ${text}`,
-        cure: "Write a whole number.",
+        fix: "Write a whole number.",
       };
     case "array":
       return {
         message: `${name} takes a list, not ${text}`,
-        cure: isScalar(node) ? `Write [${text.split(/[\s,;]+/).join(", ")}].` : "Write the values in [ ].",
+        fix: isScalar(node) ? `Write [${text.split(/[\s,;]+/).join(", ")}].` : "Write the values in [ ].",
       };
     case "object":
     case "record":
       if (name === "probe" && isSeq(node))
-        return { message: "probe takes one probe, not a list", cure: "Write probes instead of probe." };
+        return { message: "probe takes one probe, not a list", fix: "Write probes instead of probe." };
       return {
         message: `${name === "" ? "a fleet file" : name} must be a map of fields, not ${text}`,
-        cure: isSeq(node)
+        fix: isSeq(node)
           ? "Remove the dashes, and write each entry as a name and a colon, followed by its fields."
           : name === ""
             ? "Start the file with version: 1"
@@ -233,7 +233,7 @@ function explainType(expected: string, node: unknown, name: string): ErrorText {
     default:
       return {
         message: `${name} takes a string, not ${text}`,
-        cure: "Write a string, and quote it if it contains brackets.",
+        fix: "Write a string, and quote it if it contains brackets.",
       };
   }
 }
@@ -266,7 +266,7 @@ function fixFor(issue: Issue): string {
     case "too_big":
       return `Write at most ${String(issue.maximum)}.`;
     case "custom":
-      if (typeof issue.params?.["cure"] === "string") return issue.params["cure"];
+      if (typeof issue.params?.["fix"] === "string") return issue.params["fix"];
       return seeExample;
     default:
       return seeExample;

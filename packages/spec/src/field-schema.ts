@@ -24,8 +24,8 @@ function valueSchema(shape: Shape): z.ZodType {
   const schema = shape.check
     ? typeSchema(shape).superRefine((written, context) => {
         // A copy, because zod prepends to the path, which two errors may share.
-        for (const { message, cure, about, path = [] } of fieldErrors(shape, written))
-          context.addIssue({ code: "custom", message, path: [...path], params: { cure, about } });
+        for (const { message, fix, about, path = [] } of fieldErrors(shape, written))
+          context.addIssue({ code: "custom", message, path: [...path], params: { fix, about } });
       })
     : typeSchema(shape);
   return shape.isNullable ? schema.nullable() : schema;

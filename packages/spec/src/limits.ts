@@ -38,21 +38,21 @@ function positionIn(text: string, offset: number): [line: number, column: number
 
 const tooLarge: ErrorText = {
   message: "the file is larger than 1 MB",
-  cure: "Remove anything that the fleet file does not need, such as long comments.",
+  fix: "Remove anything that the fleet file does not need, such as long comments.",
 };
 const tooDeep: ErrorText = {
   message: `brackets are nested more than ${depthMax} levels deep`,
-  cure: "Close the open brackets. A fleet file needs only five levels.",
+  fix: "Close the open brackets. A fleet file needs only five levels.",
 };
 
 const tooManyExtras: ErrorText = {
   message: `the file has more than ${extrasMax} anchors, aliases, tags and directives`,
-  cure: "Write the values out.",
+  fix: "Write the values out.",
 };
 
 export const tooLong: ErrorText = {
   message: `there are more than ${entriesMax} entries here`,
-  cure: "Split the fleet. A controller supports at most 1000 clusters and 1000 pairs.",
+  fix: "Split the fleet. A controller supports at most 1000 clusters and 1000 pairs.",
 };
 
 /** The offset of the first collection with too many entries, or null. */

@@ -6,7 +6,7 @@ import { oddSpaces, smartQuotes } from "@bulkhead/core/fleet";
 
 export interface ErrorText {
   message: string;
-  cure: string;
+  fix: string;
 }
 
 /** Reports a lookalike character at either end of an unquoted value, where it is never intentional. */
@@ -33,14 +33,14 @@ export function trimLookalikes(source: string): string {
 
 const oddSpaceError: ErrorText = {
   message: "there is a no-break space or an invisible character here, which YAML does not treat as a space",
-  cure: "Delete the space and retype it. Text copied from web pages and word processors often contains these.",
+  fix: "Delete the space and retype it. Text copied from web pages and word processors often contains these.",
 };
 
 function smartQuoteError(source: string): ErrorText {
   if (trimLookalikes(source) === "")
-    return { message: "there is a typographic quote here", cure: 'Remove it, or use a straight quote (").' };
+    return { message: "there is a typographic quote here", fix: 'Remove it, or use a straight quote (").' };
   return {
     message: `${trimLookalikes(source)} is in typographic quotes, which YAML treats as part of the value`,
-    cure: `Write "${trimLookalikes(source)}" with straight quotes.`,
+    fix: `Write "${trimLookalikes(source)}" with straight quotes.`,
   };
 }

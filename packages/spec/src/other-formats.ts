@@ -1,7 +1,7 @@
 /** Recognizes files that are not fleet files, so that the author gets one error instead of one per line. */
 import type { ErrorText } from "./lookalike-characters.ts";
 
-const knownFormats: readonly [sign: RegExp, title: string, cure?: string][] = [
+const knownFormats: readonly [sign: RegExp, title: string, fix?: string][] = [
   [
     /^\s*(vrrp_instance|virtual_server|global_defs)\b/m,
     "a Keepalived configuration",
@@ -18,11 +18,11 @@ const knownFormats: readonly [sign: RegExp, title: string, cure?: string][] = [
 export function detectOtherFormat(text: string): ErrorText | null {
   if (!/^[^\S\n]*[^\s#]/m.test(text)) return emptyFile;
   if (/^[\s{"'\ufeff\u00a0]*(version|wlbs|mscs)\b/m.test(text)) return null;
-  const [, title, cure] = knownFormats.find(([sign]) => sign.test(text)) ?? [];
+  const [, title, fix] = knownFormats.find(([sign]) => sign.test(text)) ?? [];
   return {
     message: title === undefined ? "this is not a fleet file" : `this is ${title}, not a fleet file`,
-    cure: cure ?? "A fleet file starts with version: 1. See docs/reference/fleet-file.md for an example.",
+    fix: fix ?? "A fleet file starts with version: 1. See docs/reference/fleet-file.md for an example.",
   };
 }
 
-const emptyFile: ErrorText = { message: "the file is empty", cure: "Start the file with version: 1" };
+const emptyFile: ErrorText = { message: "the file is empty", fix: "Start the file with version: 1" };

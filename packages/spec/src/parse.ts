@@ -12,14 +12,14 @@ import { readDocument } from "./document.ts";
 import { emptyFieldWarnings } from "./empty-fields.ts";
 import { explain, problemsMax } from "./explain.ts";
 import { detectOtherFormat } from "./other-formats.ts";
-import type { Problem } from "./problem.ts";
+import { type Problem, type PublishedProblem, publishProblem } from "./problem.ts";
 import { fleetSchema } from "./schema.ts";
 import { type Issue, innermostIssues } from "./unions.ts";
 
 /** `warnings` covers input that leaves no trace in the intent. It is absent if there are none. */
 export type ParseResult =
   | { ok: true; intent: Intent; warnings?: Refusal[] }
-  | { ok: false; problems: Problem[] };
+  | { ok: false; problems: PublishedProblem[] };
 
 /** Coercing one value can expose errors below it: in a section, then its cluster, a field, and its value. */
 const roundsMax = 8;
@@ -69,11 +69,11 @@ function issueKeys(file: string, deployedLines: ReadonlySet<string>): string[] {
 
 function failed(problems: Problem[]): ParseResult {
   const inOrder = problems.sort((a, b) => a.line - b.line);
-  return { ok: false, problems: inOrder.slice(0, problemsMax).map(truncateProblem) };
+  return { ok: false, problems: inOrder.slice(0, problemsMax).map(truncateProblem).map(publishProblem) };
 }
 
 /** Problems quote the file, where a key or value can be a megabyte long. */
-function truncateProblem({ path, message, cure, ...place }: Problem): Problem {
+function truncateProblem({ path, message, fix, ...place }: Problem): Problem {
   const short = (text: string) => (text.length > 1_000 ? `${text.slice(0, 1_000)}...` : text);
-  return { ...place, path: short(path), message: short(message), cure: short(cure) };
+  return { ...place, path: short(path), message: short(message), fix: short(fix) };
 }

@@ -6,5 +6,10 @@ export interface Problem {
   /** Dotted path of the field, for example `wlbs.web.rules.http.ports`. Empty for the whole file. */
   path: string;
   message: string;
-  cure: string;
+  fix: string;
 }
+
+/** The form that the API and `--json` have. */
+export type PublishedProblem = Omit<Problem, "fix"> & { cure: string };
+
+export const publishProblem = ({ fix, ...problem }: Problem): PublishedProblem => ({ ...problem, cure: fix });

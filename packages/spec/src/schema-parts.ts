@@ -19,7 +19,7 @@ function nameOf(kind: NameKind, explainedAs = kind) {
     .superRefine((text, context) => {
       const problem = nameProblem(kind, text) && nameProblem(explainedAs, text);
       if (problem === null) return;
-      context.addIssue({ code: "custom", message: problem.message, params: { cure: problem.cure } });
+      context.addIssue({ code: "custom", message: problem.message, params: { fix: problem.fix } });
     })
     .meta({ pattern, maxLength: lengthMax });
 }

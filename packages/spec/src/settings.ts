@@ -13,7 +13,7 @@ export interface Setting {
 
 const notFlat = {
   message: "expected a name and a value",
-  cure: "Write the setting as name: value.",
+  fix: "Write the setting as name: value.",
 };
 
 export function readSettings(text: string): { settings: Setting[]; problems: Problem[] } {

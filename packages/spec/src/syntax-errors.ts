@@ -37,59 +37,59 @@ function explainSyntaxError({ code, message }: YAMLError, line: string, characte
   const known = errorsByCode[code];
   if (known !== undefined) return known;
   if (code === "UNEXPECTED_TOKEN" && /\S/.test(character)) return unexpectedToken(character);
-  return { message: firstSentence(message), cure: "Correct the YAML syntax here." };
+  return { message: firstSentence(message), fix: "Correct the YAML syntax here." };
 }
 
 /** YAML reads `port:80` as a single string. */
 export function missingSpaceError(key: string, value: string): ErrorText {
   return {
     message: `a space is missing after the colon in ${key}:${value}`,
-    cure: `Write ${key}: ${value}.`,
+    fix: `Write ${key}: ${value}.`,
   };
 }
 
 function unexpectedToken(character: string): ErrorText {
   return {
     message: `unexpected ${character}`,
-    cure: "Remove it, or quote the whole value if it is part of a string.",
+    fix: "Remove it, or quote the whole value if it is part of a string.",
   };
 }
 
 const bareReference: ErrorText = {
   message: "a reference to a secret needs quotes inside braces or brackets",
-  cure: `Put the whole value in quotes, for example "${secretReference("NAME")}".`,
+  fix: `Put the whole value in quotes, for example "${secretReference("NAME")}".`,
 };
 
 const openQuote: ErrorText = {
   message: "a quote on this line is not closed",
-  cure: "Add the closing quote.",
+  fix: "Add the closing quote.",
 };
 
 function openBracket(bracket: string): ErrorText {
   return {
     message: `a ${bracket === "]" ? "[" : "{"} before this point is not closed`,
-    cure: `Add ${bracket} after its last value.`,
+    fix: `Add ${bracket} after its last value.`,
   };
 }
 
 const fence: ErrorText = {
   message: "this line is a code fence (```), probably copied from a web page or chat",
-  cure: "Remove the lines that begin with ```.",
+  fix: "Remove the lines that begin with ```.",
 };
 
 const tab: ErrorText = {
   message: "this line is indented with a tab, but YAML allows only spaces",
-  cure: "Replace each tab with two spaces.",
+  fix: "Replace each tab with two spaces.",
 };
 
 const indent: ErrorText = {
   message: "this line is indented differently from the lines around it",
-  cure: "Start all fields of an object in the same column.",
+  fix: "Start all fields of an object in the same column.",
 };
 
 const noColon: ErrorText = {
   message: "a colon is missing on or after this line",
-  cure: "Write the field as name: value.",
+  fix: "Write the field as name: value.",
 };
 
 const errorsByCode: Partial<Record<ErrorCode, ErrorText>> = {
@@ -97,28 +97,28 @@ const errorsByCode: Partial<Record<ErrorCode, ErrorText>> = {
   BAD_INDENT: indent,
   BAD_DQ_ESCAPE: {
     message: "in double quotes a backslash starts an escape sequence, and this one is invalid",
-    cure: backslashFix,
+    fix: backslashFix,
   },
   KEY_OVER_1024_CHARS: noColon,
   MISSING_CHAR: noColon,
   MULTILINE_IMPLICIT_KEY: noColon,
   MULTIPLE_DOCS: {
     message: "a second YAML document starts here, but the file can contain only one",
-    cure: "Remove the --- line, or split the file in two.",
+    fix: "Remove the --- line, or split the file in two.",
   },
   BLOCK_AS_IMPLICIT_KEY: {
     message: "this line has two colons, or the previous line already has a value",
-    cure: "Quote any value that contains a colon, and put each nested field on its own line.",
+    fix: "Quote any value that contains a colon, and put each nested field on its own line.",
   },
   BLOCK_IN_FLOW: {
     message: "there is an extra colon or dash inside the brackets",
-    cure: "Quote any value that contains a colon or a dash.",
+    fix: "Quote any value that contains a colon or a dash.",
   },
   BAD_SCALAR_START: {
     message: "an unquoted value cannot start with this character",
-    cure: "Put the value in quotes.",
+    fix: "Put the value in quotes.",
   },
-  RESOURCE_EXHAUSTION: { message: "this is nested too deeply", cure: "Remove the extra brackets." },
+  RESOURCE_EXHAUSTION: { message: "this is nested too deeply", fix: "Remove the extra brackets." },
 };
 
 function firstSentence(message: string): string {

@@ -7,7 +7,7 @@ interface Place {
   pattern: RegExp;
   /** The folders or files in which it is allowed. */
   home: readonly string[];
-  cure: string;
+  fix: string;
 }
 
 const places: readonly Place[] = [
@@ -27,7 +27,7 @@ const places: readonly Place[] = [
       "e2e/",
       "scripts/",
     ],
-    cure: "use a runner of packages/runtime, or give the program a home and list it here",
+    fix: "use a runner of packages/runtime, or give the program a home and list it here",
   },
   {
     what: "a socket is opened",
@@ -48,13 +48,13 @@ const places: readonly Place[] = [
       "e2e/",
       "scripts/",
     ],
-    cure: "use packages/net",
+    fix: "use packages/net",
   },
   {
     what: "Prisma is used",
     pattern: /from "(@prisma\/|[^"]*generated\/)/,
     home: ["packages/db/"],
-    cure: "add a method to a store in packages/db",
+    fix: "add a method to a store in packages/db",
   },
   {
     what: "SQL is spoken",
@@ -66,22 +66,22 @@ const places: readonly Place[] = [
       "apps/lab/",
       "e2e/",
     ],
-    cure: "add a method to a store in packages/db",
+    fix: "add a method to a store in packages/db",
   },
   {
     what: "core's schemas are read with",
     pattern: /from "@bulkhead\/core\/schema"/,
     home: ["packages/protocol/"],
-    cure: "import the type from core, or add a reader to packages/protocol",
+    fix: "import the type from core, or add a reader to packages/protocol",
   },
 ];
 
 const files = sourceFiles().filter(({ name }) => !isTest(name));
 
-it.each(places)("$what only in its place", ({ pattern, home, cure }) => {
+it.each(places)("$what only in its place", ({ pattern, home, fix }) => {
   const wrong = files
     .filter(({ name, text }) => pattern.test(text) && !home.some((folder) => name.startsWith(folder)))
-    .map(({ name }) => `${name}: ${cure}`);
+    .map(({ name }) => `${name}: ${fix}`);
   expect(wrong).toEqual([]);
 });
 

@@ -3,7 +3,7 @@
  * Operations interrupted by an agent crash are cleaned up on the next start.
  */
 
-import { errorText, type Refusal, refusalLine } from "@bulkhead/core/fleet";
+import { createRefusal, errorText, type Refusal, refusalLine } from "@bulkhead/core/fleet";
 import {
   affectedGroups,
   type ClusterView,
@@ -189,14 +189,11 @@ function refuseIfBusy(
     .find((operation) => operation.state === "running" && keys.includes(objectKey(operation.order)));
   if (other === undefined) return null;
   const { verb, object } = other.order;
-  return {
-    rule: "B-busy",
-    severity: "error",
-    objects: object.kind === "pair" ? [] : [{ kind: object.kind, name: object.name }],
+  return createRefusal("B-busy", object.kind === "pair" ? [] : [{ kind: object.kind, name: object.name }], {
     message: `"${verb}" is still running on ${object.name}`,
     reason: `${other.message}.`,
-    cure: "Wait for it to finish, then try again.",
-  };
+    fix: "Wait for it to finish, then try again.",
+  });
 }
 
 function objectKey(command: PairCommand): string {

@@ -1,6 +1,6 @@
 /** Double-checks an admin's confirmation that the other node is off, by probing it on the network. */
 
-import type { Refusal } from "@bulkhead/core/fleet";
+import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
 import type { MscsPolicy, PairCommand } from "@bulkhead/core/mscs";
 import { tryConnect } from "@bulkhead/net";
 import { execute, unsandboxed } from "@bulkhead/runtime";
@@ -18,17 +18,18 @@ export async function refuseRunningPeer(
   const addresses = [peer.address, peer.secondAddress].filter((address) => address !== null);
   const address = addresses[(await Promise.all(addresses.map(answers))).indexOf(true)];
   if (address === undefined) return null;
-  return {
-    rule: "B-order",
-    severity: "error",
-    objects: [
+  return createRefusal(
+    "B-order",
+    [
       { kind: "node", name },
       { kind: "mscs-cluster", name: policy.cluster },
     ],
-    message: `${name} is not off: ${address} is responding on the network`,
-    reason: "If the pair continued without it, both nodes could write to the same disks.",
-    cure: `If ${name} is starting, wait until it has joined. It may also be serving clients. Only if you mean to take it out of service, power it off and confirm again.`,
-  };
+    {
+      message: `${name} is not off: ${address} is responding on the network`,
+      reason: "If the pair continued without it, both nodes could write to the same disks.",
+      fix: `If ${name} is starting, wait until it has joined. It may also be serving clients. Only if you mean to take it out of service, power it off and confirm again.`,
+    },
+  );
 }
 
 /** Tries both TCP and ping, because ping may not be installed and a firewall may block either. */

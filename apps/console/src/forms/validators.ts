@@ -21,7 +21,7 @@ export type ValidationResult = true | string;
 /** @param taken The names already in use. */
 export function validateName(kind: NameKind, text: string, taken: readonly string[]): ValidationResult {
   const problem = nameProblem(kind, text);
-  if (problem) return sentence(`${problem.message}. ${problem.cure}`);
+  if (problem) return sentence(`${problem.message}. ${problem.fix}`);
   const existing = taken.find((name) => isSameName(name, text));
   return existing === undefined
     ? true
@@ -88,7 +88,7 @@ function firstError(shape: Shape, written: unknown): ValidationResult {
   if (!error) return true;
   const [index] = error.path ?? [];
   const line = hasOneItemPerLine(shape) && typeof index === "number" ? `Line ${index + 1}: ` : "";
-  return `${sentence(`${line}${error.message}`)} ${error.cure ?? ""}`.trim();
+  return `${sentence(`${line}${error.message}`)} ${error.fix ?? ""}`.trim();
 }
 
 function validateValue(shape: Shape, value: string): ValidationResult {

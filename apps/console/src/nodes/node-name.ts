@@ -5,7 +5,7 @@ import { findName, nameProblem as spellingProblem } from "@bulkhead/core/fleet";
 export function nodeNameError(name: string, taken: readonly string[]): string | null {
   if (name === "") return "Enter a name for the node.";
   const problem = spellingProblem("node", name);
-  if (problem) return `${problem.message}. ${problem.cure}`;
+  if (problem) return `${problem.message}. ${problem.fix}`;
   const enrolled = findName(taken, name);
   return enrolled === null
     ? null

@@ -52,7 +52,7 @@ function ContactForm({ before, onClose }: { before: Contact | null; onClose: () 
       const value = settings[field.name]?.trim() || undefined;
       const isKept = value === undefined && before?.secrets.includes(field.name);
       const problem = isKept ? null : fieldProblem(field, value);
-      return problem ? [[field.name, render(problem).cure]] : [];
+      return problem ? [[field.name, render(problem).fix]] : [];
     }),
   );
   const submit = (event: FormEvent) => {

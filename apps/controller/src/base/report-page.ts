@@ -22,7 +22,7 @@ dl { display: grid; grid-template-columns: max-content 1fr; gap: .15rem 1rem; ma
 article { display: grid; grid-template-columns: 6rem 1fr; gap: 0 1rem; padding: .5rem 0; border-bottom: 1px solid #eceff3; break-inside: avoid; }
 h3 { font-size: 1rem; font-weight: 600; margin: 0; } p { margin: .15rem 0 0; white-space: pre-line; overflow-wrap: anywhere; }
 .mark { font-weight: 700; } .pass { color: #1a7f37; } .warning { color: #8a5a00; } .fail { color: #b3261e; } .skipped { color: #5a6270; }
-.cure::before { content: "${howToFix} "; font-weight: 600; }
+.fix::before { content: "${howToFix} "; font-weight: 600; }
 @media print { body { margin: 0; max-width: none; font-size: 11px; } a { color: inherit; } }
 `;
 
@@ -46,7 +46,7 @@ function section({ title, entries }: Report["sections"][number]): string {
 }
 
 function article({ mark, title, text, fix }: ReportEntry): string {
-  const help = fix ? `<p class="cure">${escaped(fix)}</p>` : "";
+  const help = fix ? `<p class="fix">${escaped(fix)}</p>` : "";
   return `<article><div class="mark ${mark.tone}">${mark.word}</div><div><h3>${escaped(title)}</h3><p>${escaped(text)}</p>${help}</div></article>`;
 }
 

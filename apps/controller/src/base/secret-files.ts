@@ -53,12 +53,12 @@ async function refuseForeignKeys(
   const key = keyText === null ? null : readPrivateKey(keyText, "ed25519");
   const own = key?.ok ? keyFingerprint(key.value) : null;
   const fleet = `the ${nodes === 1 ? "node" : `${nodes} nodes`} in this database`;
-  const cure = `Copy the whole secrets/ directory from the controller that last used this database to ${directory}. To start over and enroll every node again, use an empty database and a different --data directory.`;
+  const fix = `Copy the whole secrets/ directory from the controller that last used this database to ${directory}. To start over and enroll every node again, use an empty database and a different --data directory.`;
   if (keyText === null)
-    throw new StartupError(`${directory} lacks signing.key, the only key that ${fleet} will trust. ${cure}`);
+    throw new StartupError(`${directory} lacks signing.key, the only key that ${fleet} will trust. ${fix}`);
   if (own !== null && keyId !== null && own !== keyId)
     throw new StartupError(
-      `${directory} holds another controller's keys: ${fleet} will trust only key ${keyId}, not ${own}. ${cure}`,
+      `${directory} holds another controller's keys: ${fleet} will trust only key ${keyId}, not ${own}. ${fix}`,
     );
   const shared = join(directory, "cluster-secrets.json");
   if (hasClusterKeys && (await readIfPresent(shared)) === null)

@@ -5,12 +5,12 @@ import { InvalidDatabaseUrl, readDatabaseUrl } from "@bulkhead/db";
 
 /** An invalid value. `problem` completes a sentence such as "port abc ...". A secret value is never echoed. */
 export class InvalidSetting extends Error {
-  readonly cure: string;
+  readonly fix: string;
   readonly isSecret: boolean;
 
-  constructor(problem: string, cure: string, isSecret = false) {
+  constructor(problem: string, fix: string, isSecret = false) {
     super(problem);
-    this.cure = cure;
+    this.fix = fix;
     this.isSecret = isSecret;
   }
 }

@@ -53,7 +53,7 @@ it("lets an option go before the environment, and that before the file", () => {
   expect(read(whole, options, env)).toMatchObject({ data: "/srv/option", port: 1 });
 });
 
-describe("refuses what cannot be meant, with its line and a cure", () => {
+describe("refuses what cannot be meant, with its line and a fix", () => {
   it.each([
     ["port: 77x", "line 1: port 77x is not a port. Use a number from 1 to 65535."],
     ["\nport: 123456", "line 2: port 123456 is not a port."],

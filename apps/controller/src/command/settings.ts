@@ -72,7 +72,7 @@ function settingsOf(path: string, isNamed: boolean): Setting[] {
   if (text === null) return [];
   const { settings, problems } = readSettings(text);
   const [problem] = problems;
-  if (problem) throw usageError(`${path}, line ${problem.line}: ${problem.message}. ${problem.cure}`);
+  if (problem) throw usageError(`${path}, line ${problem.line}: ${problem.message}. ${problem.fix}`);
   for (const { name, line } of settings)
     if (!Object.hasOwn(fields, name))
       throw usageError(
@@ -115,7 +115,7 @@ function put(
   } catch (error) {
     if (!(error instanceof InvalidSetting)) throw error;
     throw usageError(
-      `${where}${shown}${error.isSecret ? "" : ` ${String(value)}`} ${error.message}. ${error.cure}`,
+      `${where}${shown}${error.isSecret ? "" : ` ${String(value)}`} ${error.message}. ${error.fix}`,
     );
   }
 }

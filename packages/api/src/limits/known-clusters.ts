@@ -12,9 +12,9 @@ export function withKnownClusters<T extends { clusters?: Grant["clusters"] | und
   if (!order.clusters) return order;
   const { wlbs, mscs } = fleet.snapshot();
   const known = [...wlbs, ...mscs].map(({ name }) => name);
-  const cure = `Deployed clusters and pairs: ${known.join(", ") || "none"}.`;
+  const fix = `Deployed clusters and pairs: ${known.join(", ") || "none"}.`;
   const found = order.clusters.map(
-    (name) => findName(known, name) ?? notFound(`Cluster or pair ${name}`, cure),
+    (name) => findName(known, name) ?? notFound(`Cluster or pair ${name}`, fix),
   );
   return { ...order, clusters: [...new Set(found)] };
 }

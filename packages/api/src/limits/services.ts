@@ -41,7 +41,7 @@ function ownIncidents({ incidents, audit }: Services, clusters: readonly string[
   const ownView = async (id: string): Promise<IncidentView | Missing> => {
     const view = await incidents.get(id);
     if (!("missing" in view) && isOwnIncident(view.incident, clusters)) return view;
-    return { missing: `incident ${id}`, cure: "To list incidents, run: bulkhead incidents" };
+    return { missing: `incident ${id}`, fix: "To list incidents, run: bulkhead incidents" };
   };
   return {
     async acknowledge(actor, id) {
@@ -80,7 +80,7 @@ function ownPairs({ mscs, plans }: Services, clusters: readonly string[]): Servi
     const pairs = Object.keys((await plans.get(planId))?.report.plan?.intent.mscs ?? {});
     return findName(pairs, pair)
       ? null
-      : { missing: `MSCS pair ${pair} in plan ${planId}`, cure: "Choose another plan." };
+      : { missing: `MSCS pair ${pair} in plan ${planId}`, fix: "Choose another plan." };
   };
   return {
     ...mscs,
@@ -127,7 +127,7 @@ function ownMaintenance({ work, fleet }: Services, clusters: readonly string[]):
     async end(actor, name) {
       admit(name);
       const answer = await work.end(actor, name);
-      return "missing" in answer ? { ...answer, cure: "It has no maintenance window." } : answer;
+      return "missing" in answer ? { ...answer, fix: "It has no maintenance window." } : answer;
     },
   };
 }

@@ -20,7 +20,7 @@ export const drills = router({
     .input(request)
     .mutation(async ({ ctx, input }) => {
       const plan = await ctx.drills.plan(input, ctx.actor.clusters);
-      return "missing" in plan ? notFound(plan.missing, plan.cure) : plan;
+      return "missing" in plan ? notFound(plan.missing, plan.fix) : plan;
     }),
 
   /** Pass the plan's `request` to drill exactly the machines that it lists. 409 if the plan has errors now. */

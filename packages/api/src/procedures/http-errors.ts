@@ -8,7 +8,7 @@ const inputRules = new Set(["B-rule-target", "B-packet", "B-contact", "B-audit-t
 
 /** Returns a successful result, and throws for any other. */
 export function unwrap<T>(answer: T | { refusals: Refusal[] } | Missing): T {
-  if (isMissing(answer)) return notFound(answer.missing, answer.cure, answer.similar);
+  if (isMissing(answer)) return notFound(answer.missing, answer.fix, answer.similar);
   if (!isRefused(answer)) return answer;
   return answer.refusals.every(({ rule }) => inputRules.has(rule))
     ? refuseInput(answer.refusals)

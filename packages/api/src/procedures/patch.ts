@@ -63,7 +63,7 @@ export const patch = router({
     .mutation(async ({ ctx, input }) => {
       const plan = await ctx.patch.plan(input, ctx.actor.clusters);
       // A plan with refusals is a normal result.
-      return "missing" in plan ? notFound(plan.missing, plan.cure) : plan;
+      return "missing" in plan ? notFound(plan.missing, plan.fix) : plan;
     }),
 
   /** Pass the plan's `request` to patch exactly the machines that it lists. 409 if the plan has errors now. */

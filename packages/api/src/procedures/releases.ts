@@ -23,7 +23,7 @@ export const releases = router({
     .input(request)
     .mutation(async ({ ctx, input }) => {
       const plan = await ctx.releases.plan(input);
-      return "missing" in plan ? notFound(plan.missing, plan.cure) : plan;
+      return "missing" in plan ? notFound(plan.missing, plan.fix) : plan;
     }),
 
   /** Without a version, the hosts that differ catch up with the cluster's. 409 if the plan has errors now. */

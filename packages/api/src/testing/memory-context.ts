@@ -63,11 +63,11 @@ function fleetParts(
   return {
     history: {
       availability: async () => [],
-      periods: async (_reader, { service }) => ({ missing: service, cure: "There is none." }),
-      metrics: async (_reader, { service }) => ({ missing: service, cure: "There is none." }),
+      periods: async (_reader, { service }) => ({ missing: service, fix: "There is none." }),
+      metrics: async (_reader, { service }) => ({ missing: service, fix: "There is none." }),
       outsideChecks: async () => [],
-      usage: async (_reader, { name }) => ({ missing: name, cure: "There is none." }),
-      markers: async (_reader, { service }) => ({ missing: service, cure: "There is none." }),
+      usage: async (_reader, { name }) => ({ missing: name, fix: "There is none." }),
+      markers: async (_reader, { service }) => ({ missing: service, fix: "There is none." }),
     },
     fleet: {
       snapshot: () => first(context.snapshots),
@@ -104,8 +104,8 @@ function fleetParts(
       installCommand: () => "c",
       survey: async () => [],
       testFencing: async () => [],
-      tokenStatus: async (id) => ({ missing: id, cure: "There is none." }),
-      logs: async ({ name }) => ({ missing: name, cure: "There is none." }),
+      tokenStatus: async (id) => ({ missing: id, fix: "There is none." }),
+      logs: async ({ name }) => ({ missing: name, fix: "There is none." }),
       usage: async (names) => names.map((name) => ({ name, state: "offline", usage: null })),
       facts: (name) => {
         throw new Error(`There is no node ${name}.`);
@@ -220,9 +220,9 @@ function accountParts(
         note("incidents.list", query);
         return [];
       },
-      get: async (id) => ({ missing: `incident ${id}`, cure: "There is none." }),
-      acknowledge: async (_by, id) => ({ missing: `incident ${id}`, cure: "There is none." }),
-      addNote: async (_by, { id }) => ({ missing: `incident ${id}`, cure: "There is none." }),
+      get: async (id) => ({ missing: `incident ${id}`, fix: "There is none." }),
+      acknowledge: async (_by, id) => ({ missing: `incident ${id}`, fix: "There is none." }),
+      addNote: async (_by, { id }) => ({ missing: `incident ${id}`, fix: "There is none." }),
     },
     contacts: {
       list: () => [],
@@ -248,8 +248,8 @@ function accountParts(
     controllers: { list: () => [], forget: async (_by, url) => ({ forgotten: url }) },
     doctor: {
       report: async () => ({ checkedAt: 1, covers: [], verdict: "ready", risks: [], unusedAcceptances: [] }),
-      accept: async (_by, { id }) => ({ missing: id, cure: "" }),
-      unaccept: async (_by, id) => ({ missing: id, cure: "" }),
+      accept: async (_by, { id }) => ({ missing: id, fix: "" }),
+      unaccept: async (_by, id) => ({ missing: id, fix: "" }),
     },
     support: { bundle: async () => ({ createdAt: 1, files: [], omitted: [] }) },
     secrets: {
@@ -268,7 +268,7 @@ function accountParts(
     work: {
       async begin(_by, order) {
         note("work.begin", order);
-        return { missing: order.name, cure: "There is none." };
+        return { missing: order.name, fix: "There is none." };
       },
       async end(_by, name) {
         note("work.end", name);
@@ -326,7 +326,7 @@ function accountParts(
       },
       credentials: {
         list: async () => [],
-        revoke: async (_by, id) => ({ missing: id, cure: "There is none." }),
+        revoke: async (_by, id) => ({ missing: id, fix: "There is none." }),
       },
       resetFactors: async (_by, email) => ({ reset: email }),
       unblock: async (_by, email) => ({ unblocked: email }),
@@ -337,11 +337,11 @@ function accountParts(
       },
       async resetPassword(_by, email) {
         note("people.resetPassword", email);
-        return { missing: email, cure: "There is nobody." };
+        return { missing: email, fix: "There is nobody." };
       },
       async setRole(_by, input) {
         note("people.setRole", input);
-        return { missing: input.email, cure: "There is nobody." };
+        return { missing: input.email, fix: "There is nobody." };
       },
       async end(_by, email) {
         note("people.end", email);
@@ -360,7 +360,7 @@ function accountParts(
 }
 
 function noCluster(name: string): Missing {
-  return { missing: `WLBS cluster ${name}`, cure: "Known: web." };
+  return { missing: `WLBS cluster ${name}`, fix: "Known: web." };
 }
 
 function deploymentsOf(context: MemoryContext): DeploymentView[] {

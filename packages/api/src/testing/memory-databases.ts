@@ -4,7 +4,7 @@ import type { DatabaseTarget } from "../context-databases.ts";
 
 const none = async ({ group }: DatabaseTarget): Promise<Missing> => ({
   missing: `A database in ${group}`,
-  cure: "There is none.",
+  fix: "There is none.",
 });
 
 const noJob = (_by: unknown, target: DatabaseTarget): Promise<Missing> => none(target);

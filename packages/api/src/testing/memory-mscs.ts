@@ -51,13 +51,13 @@ interface Told {
 
 export function memoryMscs({ note, refusal }: Told): MscsContext {
   const answer = <T>(cluster: string, value: T): T | { refusals: Refusal[] } | Missing => {
-    if (cluster !== "data") return { missing: `MSCS pair ${cluster}`, cure: "Known: data." };
+    if (cluster !== "data") return { missing: `MSCS pair ${cluster}`, fix: "Known: data." };
     const refused = refusal();
     return refused ? { refusals: [refused] } : value;
   };
   /** For calls that cannot be refused. */
   const known = <T>(cluster: string, value: T): T | Missing =>
-    cluster === "data" ? value : { missing: `MSCS pair ${cluster}`, cure: "Known: data." };
+    cluster === "data" ? value : { missing: `MSCS pair ${cluster}`, fix: "Known: data." };
   return {
     async move(_by, input) {
       note("mscs.move", input);

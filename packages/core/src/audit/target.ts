@@ -1,5 +1,5 @@
 /** The targets that the audit log is forwarded to, and the syslog format of an event. */
-import { isLoopbackHost, type Refusal, readServerAddress, type ServerAddress } from "../fleet/index.ts";
+import { isLoopbackHost, type RefusalText, readServerAddress, type ServerAddress } from "../fleet/index.ts";
 import { recordRow } from "./export.ts";
 import { ocsfRow } from "./ocsf.ts";
 import type { AuditOutcome, AuditRecord } from "./types.ts";
@@ -44,14 +44,17 @@ export function targetTypeOf(url: string): TargetType {
 }
 
 /** Why a target of this type can't have this URL, or null. */
-export function targetTypeProblem(url: string, type: TargetType): Pick<Refusal, "message" | "cure"> | null {
+export function targetTypeProblem(
+  url: string,
+  type: TargetType,
+): Pick<RefusalText, "message" | "fix"> | null {
   const endpoint = endpoints.find((candidate) => candidate.type === type);
   const hasNoIndex = type === "elasticsearch" && /^[^/]*\/\/[^/]*\/_bulk/.test(url);
   if (endpoint === undefined || (targetTypeOf(url) === type && !hasNoIndex)) return null;
   const message = hasNoIndex
     ? "The URL does not include an index"
     : `The URL is not a valid ${targetTypeTitles[type]} endpoint`;
-  return { message, cure: `Use the form ${endpoint.example}.` };
+  return { message, fix: `Use the form ${endpoint.example}.` };
 }
 
 /** For example "ocsf" or "ocsf (Splunk HEC)". */

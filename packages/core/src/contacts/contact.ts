@@ -6,6 +6,7 @@ import {
   type Message,
   maskUrl,
   type Refusal,
+  type RefusalText,
   readServerAddress,
   render,
   valueText,
@@ -44,32 +45,32 @@ export function withStoredSecrets(contact: Contact, before: Contact | null): Con
   return { ...contact, settings: { ...Object.fromEntries(kept), ...settings } };
 }
 
-type SettingError = Message<Pick<Refusal, "message" | "cure">>;
+type SettingError = Message<Pick<RefusalText, "message" | "fix">>;
 
 const say = defineMessages({
   "unknown-setting": (kind: ContactKind, name: string) => ({
     message: `${contactKinds[kind].title} has no setting "${name}"`,
-    cure: `Valid settings: ${fieldsOf(kind)
+    fix: `Valid settings: ${fieldsOf(kind)
       .map((field) => field.name)
       .join(", ")}.`,
   }),
-  missing: (field: ContactField) => ({ message: `"${field.title}" is required`, cure: fieldCure(field) }),
+  missing: (field: ContactField) => ({ message: `"${field.title}" is required`, fix: fieldFix(field) }),
   invalid: (field: ContactField, value: string) => ({
     message: `Invalid value for "${field.title}"${field.isSecret ? "" : `: "${valueText(value)}"`}`,
-    cure: fieldCure(field),
+    fix: fieldFix(field),
   }),
-  "invalid-url": (error: string) => ({ message: error, cure: "Use a URL such as https://HOST/PATH." }),
+  "invalid-url": (error: string) => ({ message: error, fix: "Use a URL such as https://HOST/PATH." }),
   "unencrypted-mail": () => ({
     message: "The password would be sent unencrypted",
-    cure: "Choose starttls or tls, or remove the user name.",
+    fix: "Choose starttls or tls, or remove the user name.",
   }),
   "unencrypted-http": () => ({
     message: "The password or token would be sent unencrypted",
-    cure: "Use an https:// URL.",
+    fix: "Use an https:// URL.",
   }),
 });
 
-const fieldCure = ({ pattern, choices, help }: ContactField): string =>
+const fieldFix = ({ pattern, choices, help }: ContactField): string =>
   pattern?.says ?? (choices ? `Choose one of: ${choices.join(", ")}.` : help);
 
 const urlForm = "The URL must have the form https://HOST/PATH, without a user name or password";

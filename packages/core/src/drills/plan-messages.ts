@@ -1,11 +1,11 @@
 /** The messages in a drill's preview: refusals, effects on clients, and risks. */
-import { type Cure, cureBy, showProblems } from "../fixes/fix.ts";
+import { fixBy, showProblems, type WrittenFix } from "../fixes/fix.ts";
 import { createRefusal, defineMessages, formatList, type Message, render } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
 import { secondsText } from "./text.ts";
 
-const notReady = (name: string, reason: string, cure: Cure) =>
-  createRefusal("B-drill", [], { message: `${name} is not ready for a drill`, reason, ...cure });
+const notReady = (name: string, reason: string, fix: WrittenFix) =>
+  createRefusal("B-drill", [], { message: `${name} is not ready for a drill`, reason, ...fix });
 
 /** `lastMs`: how long the same failover took last time. */
 const lengthText = (lastMs: number | null, estimate: string): string =>
@@ -13,26 +13,26 @@ const lengthText = (lastMs: number | null, estimate: string): string =>
 
 export const say = defineMessages({
   fault: (cluster: string, fault: Message) =>
-    notReady(cluster, render(fault), cureBy("Fix that first", showProblems)),
+    notReady(cluster, render(fault), fixBy("Fix that first", showProblems)),
   "out-of-service": (node: string) =>
     notReady(node, "It is not in service.", {
-      cure: "Return it to service, or name only the other machines.",
+      fix: "Return it to service, or name only the other machines.",
     }),
   "failover-limit": (node: string, service: string) =>
     notReady(node, `Another failover would use up the failover limit of ${service}.`, {
-      cure: "Raise failover.threshold, or run a gentle drill.",
+      fix: "Raise failover.threshold, or run a gentle drill.",
     }),
   "old-agent": (node: string) =>
-    notReady(node, "Its agent is too old.", cureBy("Update it", { kind: "updateAgent", node })),
+    notReady(node, "Its agent is too old.", fixBy("Update it", { kind: "updateAgent", node })),
   "lasting-fence": (pair: string, agent: string) =>
     notReady(pair, `${agent} leaves a node off or cut off, and the drill could not bring it back.`, {
-      cure: "Use fencing that reboots the node, or name only other clusters and pairs.",
+      fix: "Use fencing that reboots the node, or name only other clusters and pairs.",
     }),
   "no-machine": () =>
     createRefusal("B-patch-request", [], {
       message: "There is no machine to drill",
       reason: "A drill takes front hosts and the nodes of pairs, but no witnesses or spare nodes.",
-      cure: "Name a deployed cluster or pair.",
+      fix: "Name a deployed cluster or pair.",
     }),
   "host-drains": (timeoutS: number) =>
     `No interruption. Connections still open after ${duration(timeoutS * 1000)} are closed.`,

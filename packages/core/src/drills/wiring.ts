@@ -48,6 +48,6 @@ function swapped({ pair, node, peer, wrong }: Record<"pair" | "node" | "peer" | 
     about: [node],
     message: `Fencing ${node} would reset ${peer}`,
     reason: `A fence device of ${node} points at "${wrong}".`,
-    cure: `Correct the addresses or plugs in the fencing of ${pair}. If only a label on the device is wrong, correct that.`,
+    fix: `Correct the addresses or plugs in the fencing of ${pair}. If only a label on the device is wrong, correct that.`,
   });
 }

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { asFix, cureBy, fixTo, fixWith } from "./fix.ts";
+import { asFix, fixBy, fixTo, fixWith } from "./fix.ts";
 import { describeAction, type FixAction } from "./fix-action.ts";
 
 const db = { kind: "resource", cluster: "data", group: "sql", resource: "db" } as const;
@@ -54,8 +54,8 @@ it("a fix without actions replaces the buttons of an earlier one", () => {
 });
 
 it("a refusal's fix has its command, and its advice has the button instead", () => {
-  expect(cureBy("Start it first", online)).toEqual({
-    cure: "Start it first: bulkhead mscs online data:queue",
+  expect(fixBy("Start it first", online)).toEqual({
+    fix: "Start it first: bulkhead mscs online data:queue",
     repair: { advice: "Start it first.", actions: [online] },
   });
 });

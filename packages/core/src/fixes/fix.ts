@@ -47,20 +47,10 @@ export function fixWith(texts: TemplateStringsArray, ...values: (string | FixAct
   };
 }
 
-/** A refusal's `cure` with its buttons. */
-export type Cure = { cure: string; repair?: Repair };
-
-export const asCure = ({ fix, repair }: WrittenFix): Cure => ({ cure: fix, ...(repair && { repair }) });
-
-/** Like `fixWith`, for a refusal. */
-export function cureWith(texts: TemplateStringsArray, ...values: (string | FixAction)[]): Cure {
-  return asCure(fixWith(texts, ...values));
-}
-
 /** For example "Resume it first: bulkhead mscs resume data:db-1". */
-export function cureBy(advice: string, action: FixAction): Cure {
+export function fixBy(advice: string, action: FixAction): WrittenFix {
   return {
-    cure: `${advice}: ${describeAction(action).command}`,
+    fix: `${advice}: ${describeAction(action).command}`,
     repair: { advice: `${advice}.`, actions: [action] },
   };
 }

@@ -5,7 +5,7 @@
  */
 import { canonicalAddress } from "./network/addresses.ts";
 import type { OfferedPolicy, Wall } from "./offered-policy.ts";
-import { createRefusal, type Objects } from "./refusals/create.ts";
+import { createRefusal, type Objects, withFix } from "./refusals/create.ts";
 import type { Refusal } from "./refusals/refusal.ts";
 import { addressOwner, wallRefusal } from "./refusals/rules.ts";
 import type { Service } from "./service.ts";
@@ -49,13 +49,13 @@ const say = defineMessages({
       message: `Bundle ${offered.generation} is for node ${offered.node} on machine ${offered.machineId}, but this is ${self.node} on ${self.machineId}`,
       reason:
         "A bundle is valid on only one machine. Machines are identified by /etc/machine-id, not by name.",
-      cure: "Apply the bundle on the node that it was made for. If this machine was cloned or reinstalled, enroll it again.",
+      fix: "Apply the bundle on the node that it was made for. If this machine was cloned or reinstalled, enroll it again.",
     }),
   "node-not-listed": (offered: OfferedBundle) =>
     createRefusal("B-bundle-machine", objectsOf(offered), {
       message: `Bundle ${offered.generation} adds node ${offered.node} to a cluster that does not list it`,
       reason: "A node that is not listed in its cluster has no host ID or node ID.",
-      cure: "Plan and apply the fleet file again. If this keeps happening, report it as a bug.",
+      fix: "Plan and apply the fleet file again. If this keeps happening, report it as a bug.",
     }),
   "old-bundle": (offered: OfferedBundle, lastGeneration: number) =>
     createRefusal("B-bundle-old", objectsOf(offered), {
@@ -64,18 +64,18 @@ const say = defineMessages({
           ? `Bundle ${offered.generation} for node ${offered.node} is older than the node's current bundle ${lastGeneration}`
           : `Bundle ${offered.generation} for node ${offered.node} differs from the bundle ${lastGeneration} that the node already has`,
       reason: "A node never rolls back, so that an old or stolen bundle cannot undo later changes.",
-      cure: "Apply the fleet file again. The controller then creates a bundle with a new generation.",
+      fix: "Apply the fleet file again. The controller then creates a bundle with a new generation.",
     }),
   "other-role": (offered: OfferedBundle, latched: Role, wanted: Role["service"]) =>
     createRefusal("B-bundle-service", objectsOf(offered), {
       message: `Node ${offered.node} is ${roleTexts[latched.service]} of ${latched.cluster} and cannot become ${roleTexts[wanted]} in one step`,
       reason: "A node has one role at a time, and takes a new one only after the old one is fully removed.",
-      cure: `Use another machine for the new role. If ${latched.cluster} can do without ${offered.node}, remove it there and apply that change first.`,
+      fix: `Use another machine for the new role. If ${latched.cluster} can do without ${offered.node}, remove it there and apply that change first.`,
     }),
   "in-previous-wall": (conflict: Message<Refusal>): Refusal => {
     const found = render(conflict);
-    const cure = `${found.cure} If the other tier no longer uses the address, apply that change on its own first, then this one.`;
-    return { ...found, cure };
+    const fix = `${found.cure} If the other tier no longer uses the address, apply that change on its own first, then this one.`;
+    return withFix(found, fix);
   },
 });
 

@@ -32,8 +32,8 @@ const typed = fc.oneof(
 it("suggests only valid names", () => {
   fc.assert(
     fc.property(kind, typed, (of, name) => {
-      const cure = nameProblem(of, name)?.cure;
-      const [, better] = /^Use (?:a name such as )?(.+)\.$/.exec(cure ?? "Use web.") ?? [];
+      const fix = nameProblem(of, name)?.fix;
+      const [, better] = /^Use (?:a name such as )?(.+)\.$/.exec(fix ?? "Use web.") ?? [];
       expect(nameProblem(of, better ?? "")).toBeNull();
     }),
     runs,

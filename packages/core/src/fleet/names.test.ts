@@ -33,9 +33,9 @@ const refused: [NameKind, string, RegExp, string][] = [
   ["object", "sql\u200b", /an invisible character/, "Use sql."],
 ];
 
-it.each(refused)("%s %j is not a valid name", (...[kind, name, message, cure]) => {
+it.each(refused)("%s %j is not a valid name", (...[kind, name, message, fix]) => {
   expect(nameProblem(kind, name)?.message).toMatch(message);
-  expect(nameProblem(kind, name)?.cure).toBe(cure);
+  expect(nameProblem(kind, name)?.fix).toBe(fix);
 });
 
 it("finds a name case-insensitively, preferring an exact match", () => {

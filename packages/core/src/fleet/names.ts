@@ -55,7 +55,7 @@ export const nameRules: Readonly<Record<NameKind, NameRule>> = {
 export interface NameProblem {
   /** A clause without a final period. */
   message: string;
-  cure: string;
+  fix: string;
 }
 
 /** Returns null if the name is valid. Does not check whether it is already taken. */
@@ -65,7 +65,7 @@ export function nameProblem(kind: NameKind, name: string): NameProblem | null {
   const better = suggestName(kind, name);
   return {
     message: `${name.trim() === "" ? "an empty string" : name} is not a valid name: ${reason(kind, name)}`,
-    cure: better === null ? `Use a name such as ${example}.` : `Use ${better}.`,
+    fix: better === null ? `Use a name such as ${example}.` : `Use ${better}.`,
   };
 }
 

@@ -38,13 +38,13 @@ const say = defineMessages({
     path: ["timing"],
     about: ["adopted"],
     message: "timing has no effect on an adopted pair, which keeps its own corosync.conf",
-    cure: "Remove it, and set totem.token in that file.",
+    fix: "Remove it, and set totem.token in that file.",
   }),
   "token-differs": (timing: TimingPreset, tokenMs: number) => ({
     path: ["tokenMs"],
     about: ["preset", timing],
     message: `tokenMs is ${tokenMs}, but timing: ${timing} means ${timingPresets[timing]}`,
-    cure: "Remove one of them.",
+    fix: "Remove one of them.",
   }),
 });
 

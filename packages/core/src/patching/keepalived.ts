@@ -6,7 +6,7 @@ const say = defineMessages({
   "last-keepalived": (node: string, address: string, reasons: Message[]): RefusalText => ({
     message: `${node} is the last machine on which keepalived can serve ${address}`,
     reason: reasons.map(render).join(" ") || "No other enrolled machine runs keepalived for that address.",
-    cure: "Start or repair keepalived on another enrolled machine first.",
+    fix: "Start or repair keepalived on another enrolled machine first.",
   }),
   "partner-taken": (node: string, job: string) => `${node} is part of ${job}.`,
   "partner-silent": (node: string) => `${node} is not reporting.`,

@@ -2,6 +2,7 @@
 import {
   defineMessages,
   type Message,
+  type Refusal,
   type RefusalText,
   render,
   serviceList,
@@ -32,11 +33,14 @@ export const say = defineMessages({
     `Pair ${name} is not protected: ${protection.why[0]?.replace(/\.$/, "")}.`,
   silent: (node: string) => `${node} is not reporting.`,
   unconfirmed: (node: string) => `Unconfirmed: ${node} has not reported its current state.`,
-  unsafe: (obstacle: Message<RefusalText>) => {
+  unsafe: (obstacle: Message<RefusalText | Refusal>) => {
     const { message, reason } = render(obstacle);
     return `${message}. ${reason}`;
   },
-  cure: (obstacle: Message<RefusalText>) => render(obstacle).cure,
+  fix: (obstacle: Message<RefusalText | Refusal>) => {
+    const text = render(obstacle);
+    return "fix" in text ? text.fix : text.cure;
+  },
 
   // Taking the machine out.
   "not-started": () => "Not started.",

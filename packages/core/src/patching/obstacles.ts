@@ -1,6 +1,6 @@
 /** The safety check: why a machine cannot be taken out of service now. See docs/guides/jobs.md. */
 
-import { cureBy } from "../fixes/fix.ts";
+import { fixBy } from "../fixes/fix.ts";
 import {
   createRefusal,
   defineMessages,
@@ -21,7 +21,7 @@ import type { PatchSettings } from "./request.ts";
 const operations = { evict: "the eviction of", rebuild: "the rebuild of" };
 const becauseTaken = (job: string) => ({
   reason: `It is part of ${job}.`,
-  cure: "Wait for that job, or finish it if it is maintenance: bulkhead jobs",
+  fix: "Wait for that job, or finish it if it is maintenance: bulkhead jobs",
 });
 
 const say = defineMessages({
@@ -36,71 +36,71 @@ const say = defineMessages({
   operation: (node: string, operation: NonNullable<Machine["operation"]>) => ({
     message: `${node} must wait for ${operation.verb === "switch" ? "the keepalived switch" : `${operations[operation.verb]} ${operation.node}`}`,
     reason: "That operation needs the machine.",
-    cure: "Try again when it has finished.",
+    fix: "Try again when it has finished.",
   }),
   silent: (node: string) => ({
     message: `${node} is not reporting`,
     reason: "Its state is unknown, and it cannot receive commands.",
-    cure: `Check the power and network of ${node}, then its agent: systemctl status bulkhead-agent.`,
+    fix: `Check the power and network of ${node}, then its agent: systemctl status bulkhead-agent.`,
   }),
   "foreign-pair": (name: string) => ({
     message: `${name} belongs to a Pacemaker cluster that Bulkhead does not manage`,
     reason: "Bulkhead cannot move that cluster's services off the machine.",
-    ...cureBy("Adopt the cluster first", { kind: "show", what: "adoption", name }),
+    ...fixBy("Adopt the cluster first", { kind: "show", what: "adoption", name }),
   }),
   "not-joined": ({ name, clusters }: Machine) => ({
     message: `${name} has not joined ${clusters[0]}`,
     reason: "It does not run the cluster's policy yet.",
-    cure: "Finish the deployment first.",
+    fix: "Finish the deployment first.",
   }),
   "last-serving": ({ name, clusters, peers }: Machine) => ({
     message: `${name} is the last serving host of ${clusters[0]}`,
     reason: "Without it, no host would answer clients.",
-    cure: peers.length === 0 ? "Add a second host to the cluster." : "Start or repair another host first.",
+    fix: peers.length === 0 ? "Add a second host to the cluster." : "Start or repair another host first.",
   }),
   unsettled: (service: Service, { node, detail }: Service["nodes"][number]) => ({
     message: `The hosts have not settled who serves ${service.id}`,
     reason: detail === null ? serviceSentence(service) : `${node}: ${detail}.`,
-    cure: service.fix ?? "Try again in a moment.",
+    fix: service.fix ?? "Try again in a moment.",
     ...(service.repair && { repair: service.repair }),
   }),
   "others-unchecked": (id: string) => ({
     message: `No other host is known to serve ${id}`,
     reason: "Nothing checks the rule, so an update that breaks it would go unnoticed.",
-    cure: "Add a probe to the rule.",
+    fix: "Add a probe to the rule.",
   }),
   "last-healthy": (host: string, { id, isWorker }: Service, others: Message[]) => ({
     message: `${host} is the last healthy host of ${id}`,
     reason: `Without it, ${isWorker ? "the worker would stop" : "new clients would fail"} (${formatList(others.map(render))}).`,
-    cure: "Start or repair another host first.",
+    fix: "Start or repair another host first.",
   }),
   "host-state": (host: string, detail: string | null, job?: string) =>
     `${host}: ${job ? `part of ${job}` : detail}`,
   holding: (node: string, cluster: string) => ({
     message: `${node} is paused, but keeps its groups`,
     reason: "That pause could not be restored afterward.",
-    ...cureBy("Resume it first", { kind: "node", verb: "resume", cluster, node }),
+    ...fixBy("Resume it first", { kind: "node", verb: "resume", cluster, node }),
   }),
   unprotected: (node: string, { name, protection }: PairState, why: string[] | Message) => ({
     message: `Pair ${name} is not protected, so it cannot spare ${node}`,
     reason: Array.isArray(why) ? why.map(withPeriod).join(" ") : render(why),
     ...(protection.awaitsUpgrade
-      ? cureBy("Finish the upgrade first", {
+      ? fixBy("Finish the upgrade first", {
           kind: "show",
           what: "maintenance",
           name: protection.awaitsUpgrade,
         })
-      : cureBy("Restore its protection first", { kind: "show", what: "pair", name })),
+      : fixBy("Restore its protection first", { kind: "show", what: "pair", name })),
   }),
   "group-tied": (cluster: string, group: string, node: string) => ({
     message: `Group ${serviceId(cluster, group)} can run only on ${node}`,
     reason: "Its possibleOwners exclude the other node, so a drain would stop it.",
-    ...cureBy("Allow both nodes, or take the group offline first", offline(cluster, group)),
+    ...fixBy("Allow both nodes, or take the group offline first", offline(cluster, group)),
   }),
   "group-apart": (cluster: string, group: string) => ({
     message: `Group ${serviceId(cluster, group)} cannot run while ${cluster} has only one node`,
     reason: "It must stay apart from another group, so a drain would stop it.",
-    ...cureBy(
+    ...fixBy(
       "Use antiAffinity instead of apartFrom, or take the group offline first",
       offline(cluster, group),
     ),
@@ -108,7 +108,7 @@ const say = defineMessages({
   "group-moving": (service: Service) => ({
     message: `${service.id} is starting, stopping or moving`,
     reason: serviceSentence(service),
-    cure: "Try again when it is online.",
+    fix: "Try again when it is online.",
   }),
   "no-quorum": (pair: string) => `Pair ${pair} has no quorum, or does not report it.`,
   "peer-down": (node: string) => `${node} is not up.`,

@@ -1,6 +1,6 @@
 /** The plan of a patch run: which machines, in which order, what happens to each, and what speaks against it. */
 
-import { cureBy } from "../fixes/fix.ts";
+import { fixBy } from "../fixes/fix.ts";
 import {
   createRefusal,
   defineMessages,
@@ -66,55 +66,55 @@ const say = defineMessages({
   "no-machine": () => ({
     message: "There is no machine to patch",
     reason: "No cluster or pair is deployed.",
-    cure: "Deploy a fleet file, or name a node.",
+    fix: "Deploy a fleet file, or name a node.",
   }),
   "wide-maintenance": () => ({
     message: "Maintenance is for one machine, and starts now",
     reason: "The work on the machine is left to you.",
-    cure: "Name a single node, and no start time.",
+    fix: "Name a single node, and no start time.",
   }),
   "script-mismatch": () => ({
     message: "The update and the script do not match",
     reason: 'The update "script" needs the name of a script, and other updates take none.',
-    cure: "Set both or neither.",
+    fix: "Set both or neither.",
   }),
   "no-work": () => ({
     message: "The run would do nothing",
     reason: "It has neither an update nor a reboot.",
-    cure: "Choose at least one of them.",
+    fix: "Choose at least one of them.",
   }),
   "start-passed": (now: number) => ({
     message: "The start time has passed",
     reason: clockText(now),
-    cure: "Choose a later one.",
+    fix: "Choose a later one.",
   }),
   "end-too-early": (now: number) => ({
     message: "The end time is not after the start",
     reason: clockText(now),
-    cure: "Choose a later end time.",
+    fix: "Choose a later end time.",
   }),
   "too-far": () => ({
     message: "The run is too far ahead or too long",
     reason: "A run starts within 30 days, and lasts at most 30 days.",
-    cure: "Choose earlier times.",
+    fix: "Choose earlier times.",
   }),
   stale: (node: string, change: Message) =>
     createRefusal("B-stale-plan", [["node", node]], {
       message: `${node} has changed since the plan was shown`,
       reason: render(change),
-      cure: "Review a new plan.",
+      fix: "Review a new plan.",
     }),
   "old-agent": (node: string) =>
     createRefusal("B-patch-node", [["node", node]], {
       message: `The agent on ${node} is too old for patch runs`,
       reason: "Agents before 0.3 cannot update or reboot their machine.",
-      ...cureBy("Update the agent first", { kind: "updateAgent", node }),
+      ...fixBy("Update the agent first", { kind: "updateAgent", node }),
     }),
   busy: (node: string, other: OtherRun) =>
     createRefusal("B-busy", [["node", node]], {
       message: `${node} is already part of ${other.label}`,
       reason: `That job may last until ${zonedTime(other.endAt, "UTC")}.`,
-      cure: "Wait for it to finish, or cancel it: bulkhead jobs",
+      fix: "Wait for it to finish, or cancel it: bulkhead jobs",
     }),
   unassigned: () => "It is in no cluster, so nothing is drained.",
   "already-out": () => "It is already out of service, and stays so.",

@@ -1,5 +1,5 @@
 /** The first phases of a machine in a patch run: the last check, and the drain. */
-import { type Message, paragraph, type RefusalText } from "../fleet/index.ts";
+import { type Message, paragraph, type Refusal } from "../fleet/index.ts";
 import { failsFromOutside } from "../services/index.ts";
 import { baselineOf } from "./faults.ts";
 import { canDrain, groupsOn, servicesOf } from "./fleet.ts";
@@ -10,7 +10,7 @@ import type { Decision, Progress } from "./progress.ts";
 import { blocked, ended, graceMs, outageMs, reconnectMs, type Turn, waiting } from "./turn.ts";
 
 /** `stricter` is a further reason not to take the machine now. */
-export function check(turn: Turn, stricter: Message<RefusalText> | null = null): Decision {
+export function check(turn: Turn, stricter: Message<Refusal> | null = null): Decision {
   const { fleet, machine, settings, known, now, watchedSince, isHeld } = turn.input;
   if (isHeld) return ended("pending", say("not-started"));
   if (turn.refusal !== null) return ended("refused", turn.refusal);
@@ -18,7 +18,7 @@ export function check(turn: Turn, stricter: Message<RefusalText> | null = null):
     refuseAgent(settings, machine) ?? stricter ?? obstacleTo(fleet, machine, disruptionOf(settings));
   const worse = known && turn.newFaults(known)[0]?.text;
   const obstacle = refusal
-    ? paragraph(say("unsafe", refusal), say("cure", refusal))
+    ? paragraph(say("unsafe", refusal), say("fix", refusal))
     : worse && paragraph(say("worse"), worse);
   const next = obstacle ? blocked(obstacle) : settings.update === "manual" ? null : turn.send("patch.check");
   if (next?.kind === "wait" && now - watchedSince >= reconnectMs) return ended("refused", next.text);

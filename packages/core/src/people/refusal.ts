@@ -19,7 +19,7 @@ const say = defineMessages({
       refusal: createRefusal("B-role", [], {
         message: `The role "${role}" is not allowed to ${permissions[permission]}`,
         reason: `This requires the "${permission}" permission, which these roles have: ${able.join(", ")}.`,
-        cure: "Ask a colleague with one of these roles, or ask an admin to change your role.",
+        fix: "Ask a colleague with one of these roles, or ask an admin to change your role.",
       }),
     };
   },
@@ -50,6 +50,6 @@ export function outOfScope(grant: Pick<Grant, "clusters">, message: string): Ref
   return createRefusal("B-role-limit", [], {
     message,
     reason: `Your role is limited to ${clustersText(grant)}.`,
-    cure: "Ask a fleet-wide admin to do it, or to extend your role.",
+    fix: "Ask a fleet-wide admin to do it, or to extend your role.",
   });
 }

@@ -25,13 +25,13 @@ export const authStepRefusals: Record<PendingAuthStep, Refusal> = {
   factor: createRefusal("B-second-factor", [], {
     message: "Your account has no second factor",
     reason: "An admin requires one for your role.",
-    cure: "Open the console and add a passkey or an authenticator app.",
+    fix: "Open the console and add a passkey or an authenticator app.",
   }),
   proof: createRefusal("B-ask-again", [], {
     message: "Confirm your identity",
     reason:
       "This action stops a service or changes access, and you have not confirmed your identity in the last five minutes.",
-    cure: "Try again in the console or in an interactive terminal, and confirm when prompted. For scripts, use an API token.",
+    fix: "Try again in the console or in an interactive terminal, and confirm when prompted. For scripts, use an API token.",
   }),
 };
 

@@ -98,14 +98,14 @@ const say = defineMessages({
       about: [earlier],
       message: `Two ${render(what)} have the same name: ${earlier} and ${name}`,
       reason: "Names that differ only in case are too easy to confuse.",
-      cure: "Rename the one that you added. Renaming a deployed one removes it and creates a new one.",
+      fix: "Rename the one that you added. Renaming a deployed one removes it and creates a new one.",
     }),
   "name-is-host-id": (cluster: string, name: string, other: string) =>
     refusal("B-name", hostObjects(cluster, name), {
       about: [other],
       message: `The name of host ${name} is the host ID of ${other} in ${cluster}`,
       reason: `Commands accept a host's name or its ID, so ${cluster}:${name} would be ambiguous.`,
-      cure: `Give ${name} the ID ${name}, or give ${other} a different ID.`,
+      fix: `Give ${name} the ID ${name}, or give ${other} a different ID.`,
     }),
 });
 

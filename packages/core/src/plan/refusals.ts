@@ -7,7 +7,7 @@ import {
   type RefusalText,
   render,
 } from "../fleet/index.ts";
-import { createRefusal, type Objects } from "../fleet/refusals/create.ts";
+import { createRefusal, createWarning, type Objects } from "../fleet/refusals/create.ts";
 
 export type { Objects };
 
@@ -21,7 +21,7 @@ export function refusal(rule: PlanCode, objects: Objects, words: RefusalText): R
 
 /** Creates a warning, which is shown with the plan but does not block it. */
 export function warning(rule: PlanCode, objects: Objects, words: RefusalText): Refusal {
-  return { ...refusal(rule, objects, words), severity: "warn" };
+  return createWarning(rule, objects, words);
 }
 
 /** Turns a refusal into a warning if `isTolerated`. It keeps its code and arguments. */

@@ -19,7 +19,7 @@ const say = defineMessages({
     warning("B-secret-version", [[`${tier}-cluster`, cluster]], {
       message: `Secret ${name} has a new value, but ${cluster} keeps the deployed one`,
       reason: "Neither an undo nor a change to another cluster deploys a new value.",
-      cure: `When the device or service has the new value, apply the fleet file with --only ${cluster}, or without changes.`,
+      fix: `When the device or service has the new value, apply the fleet file with --only ${cluster}, or without changes.`,
       about: [name],
     }),
   "secret-rotated": (tier: Service, cluster: string, name: string) =>
@@ -27,7 +27,7 @@ const say = defineMessages({
       message: `This plan changes the value of secret ${name} in ${cluster}`,
       reason:
         "Fencing, resources, probes and hooks that use it fail unless their device or service has the same value.",
-      cure: "Change the password in the device or service before you apply this plan.",
+      fix: "Change the password in the device or service before you apply this plan.",
       about: [name],
     }),
 });

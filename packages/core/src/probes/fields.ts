@@ -343,19 +343,19 @@ function writeProbe({ check, ...timing }: Probe, rule: Rule): Partial<Kinds> {
 function checkWhenAllFail(probes: Record<string, { whenAllFail?: string } | undefined>[]): FieldError[] {
   const values = probes.flatMap((probe) => Object.values(probe)).map((kind) => kind?.whenAllFail ?? "serve");
   if (new Set(values).size <= 1) return [];
-  const cure = "Write the same whenAllFail in each probe. The default is serve.";
-  return [{ message: "the probes of a rule must have the same whenAllFail", cure }];
+  const fix = "Write the same whenAllFail in each probe. The default is serve.";
+  return [{ message: "the probes of a rule must have the same whenAllFail", fix }];
 }
 
 function checkDialog({ send, expect }: IntentOf<typeof dialogFields>): FieldError[] {
   if (!send || expect) return [];
-  const cure = "Set expect to a part of the server's response.";
-  return [{ path: ["send"], about: ["no-expect"], message: "the probe sends text, but expects none", cure }];
+  const fix = "Set expect to a part of the server's response.";
+  return [{ path: ["send"], about: ["no-expect"], message: "the probe sends text, but expects none", fix }];
 }
 
 function checkOneKind(kinds: object): FieldError[] {
   if (Object.values(kinds).filter((kind) => kind !== undefined).length === 1) return [];
-  const cure =
+  const fix =
     "Write one of tcp: {}, http: { path: /healthz }, https: { path: /healthz }, script: { command: /path }, unit: { name: nginx } or process: { name: nginx }. For several, list them under probes.";
-  return [{ message: "a probe must have exactly one kind", cure }];
+  return [{ message: "a probe must have exactly one kind", fix }];
 }

@@ -53,9 +53,9 @@ export interface WrittenCommand {
 export function checkCommand({ command, args }: WrittenCommand): FieldError[] {
   const line = args === undefined ? commandLine(command) : null;
   if (line === null) return [];
-  const cure = `Write command: ${line.program}, args: [${line.args.join(", ")}]. If the whole string is the program's path, add args: [].`;
+  const fix = `Write command: ${line.program}, args: [${line.args.join(", ")}]. If the whole string is the program's path, add args: [].`;
   const message = "command seems to include the program's arguments";
-  return [{ path: ["command"], about: ["no-args"], message, cure }];
+  return [{ path: ["command"], about: ["no-args"], message, fix }];
 }
 
 /** Splits a command that seems to include its arguments; null if it does not. A program's name may contain spaces. */

@@ -13,7 +13,7 @@ function onlyOn(node: string, group: string, message = `Group ${group} of data c
         ["mscs-cluster", "data"],
         ["group", group],
       ],
-      { message, reason: "", cure: "", about: [node] },
+      { message, reason: "", fix: "", about: [node] },
     ),
   ]);
 }
@@ -52,6 +52,6 @@ it.each([
 });
 
 it("gives warnings that differ only in their sentences different IDs", () => {
-  const warnings = ["one", "two"].map((message) => warning("B-empty", [], { message, reason: "", cure: "" }));
+  const warnings = ["one", "two"].map((message) => warning("B-empty", [], { message, reason: "", fix: "" }));
   expect(judgeReadiness(planRisks(place, warnings), []).risks).toHaveLength(2);
 });

@@ -61,7 +61,7 @@ function usesOf(policy: NodePolicy): Use[] {
   ];
 }
 
-export function ruleOfUses(uses: string[]): string {
+export function ruleOfUses(uses: string[]): "R4" | "R5" | "R6" | "R7" {
   const vips = uses.filter((use) => use.startsWith("the virtual IP")).length;
   const isFront = uses.every((use) => /^the (virtual|dedicated) IP/.test(use));
   if (isFront) return vips === 2 ? "R7" : "R6";

@@ -1,5 +1,5 @@
 /** The plan of a release: what happens to each host, in which order, and what speaks against it. */
-import { cureBy } from "../fixes/fix.ts";
+import { fixBy } from "../fixes/fix.ts";
 import {
   createRefusal,
   defineMessages,
@@ -62,19 +62,19 @@ const say = defineMessages({
     createRefusal("B-patch-request", [], {
       message: `${cluster} has no version to catch up with`,
       reason: "None of its releases has succeeded yet.",
-      cure: `Name a version: bulkhead release ${shellWord(cluster)} VERSION`,
+      fix: `Name a version: bulkhead release ${shellWord(cluster)} VERSION`,
     }),
   "no-host": (cluster: string) =>
     createRefusal("B-patch-unsafe", [], {
       message: `No host of ${cluster} can take the release`,
       reason: "All of them are down or in maintenance.",
-      cure: "Bring the hosts back first.",
+      fix: "Bring the hosts back first.",
     }),
   "old-agent": (node: string) =>
     createRefusal("B-patch-node", [["node", node]], {
       message: `The agent on ${node} is too old for releases`,
       reason: "It cannot run the release script.",
-      ...cureBy("Update the agent first", { kind: "updateAgent", node }),
+      ...fixBy("Update the agent first", { kind: "updateAgent", node }),
     }),
   work: (version: string, host: string | null) =>
     `Run ${releaseScript} migrate ${shellWord(version)} once, on ${host ?? "one host"}. Then drain each host, install ${version}, check the host and return it.`,

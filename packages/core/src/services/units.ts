@@ -92,13 +92,13 @@ const say = defineMessages({
     createRefusal("B-restart-unit", [["wlbs-cluster", cluster]], {
       message: `${unit} is not failing on any host of ${cluster}`,
       reason: "Without a host's name, only failing units are restarted.",
-      cure: "If you want to restart it anyway, name one host.",
+      fix: "If you want to restart it anyway, name one host.",
     }),
   "has-clients": (unit: string, { node, serving }: UnitVerdict) =>
     createRefusal("B-confirm", [["wlbs-host", node]], {
       message: `${unit} ${serving.length > 0 ? `is serving ${formatList(serving)}` : "may have clients"} on ${node}`,
       reason: "A restart closes its connections.",
-      cure: `Drain ${node} first, or confirm.`,
+      fix: `Drain ${node} first, or confirm.`,
     }),
 });
 

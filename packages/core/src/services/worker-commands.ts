@@ -12,25 +12,25 @@ const say = defineMessages({
     refusal(service, {
       message: `${service.id} is not known to run on exactly one host`,
       reason: serviceSentence(service),
-      cure: service.fix ?? "Try again in a moment.",
+      fix: service.fix ?? "Try again in a moment.",
     }),
   failback: (service: Service) =>
     refusal(service, {
       message: `${service.id} would move back at once`,
       reason: "It has failback: true, so it always runs on the available host with the best priority.",
-      cure: "Change its priorities or turn failback off, and deploy.",
+      fix: "Change its priorities or turn failback off, and deploy.",
     }),
   "no-target": (service: Service, to: string | null, others: ServiceNode[]) =>
     refusal(service, {
       message: `${to ?? "No other host"} ${to === null ? "can" : "cannot"} run ${service.id} now`,
       reason: others.length > 0 ? `${joinDetails(others)}.` : `${service.cluster} has only one host.`,
-      cure: others.length > 0 ? "Start or repair a host first." : "Add a second host to the cluster.",
+      fix: others.length > 0 ? "Start or repair a host first." : "Add a second host to the cluster.",
     }),
   "other-host": (service: Service, host: string, owner: string) =>
     refusal(service, {
       message: `${service.id} is running on ${owner}, not on ${host}`,
       reason: "A worker runs on one host at a time.",
-      cure: `Restart it on ${owner}, or move it.`,
+      fix: `Restart it on ${owner}, or move it.`,
     }),
 });
 

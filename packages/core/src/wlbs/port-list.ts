@@ -25,21 +25,21 @@ const examples = "Write a port from 0 to 65535, a range such as 8080-8090, or a 
 const say = defineMessages({
   "too-many": (count: number) => ({
     message: `ports lists ${count} ports and ranges; the limit is ${portRangesMax}`,
-    cure: "Combine adjacent ports into ranges, or use two rules.",
+    fix: "Combine adjacent ports into ranges, or use two rules.",
   }),
   malformed: (entry: string) => ({
     message: `${entry.slice(0, 40)} is not a port or port range`,
-    cure: examples,
+    fix: examples,
   }),
   "leading-zero": (entry: string) => ({
     message: `${entry} is not a port`,
-    cure: "Write ports without thousands separators or leading zeros.",
+    fix: "Write ports without thousands separators or leading zeros.",
   }),
   twice: (range: PortRange) => ({
     message: `ports lists ${portText(range)} twice`,
-    cure: "List each port once.",
+    fix: "List each port once.",
   }),
-  empty: () => ({ message: "ports is empty", cure: examples }),
+  empty: () => ({ message: "ports is empty", fix: examples }),
 });
 
 /** Returns the ports in the order written, or an error. */

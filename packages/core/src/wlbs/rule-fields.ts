@@ -184,14 +184,14 @@ export const ruleShape = {
 
 function checkVip(text: string): FieldError[] {
   if (text === "all" || canonicalAddress(text) !== null) return [];
-  const cure = "Write all, or one of the cluster's virtual IPs without its prefix length.";
-  return [{ message: "vip is not an IP address", cure }];
+  const fix = "Write all, or one of the cluster's virtual IPs without its prefix length.";
+  return [{ message: "vip is not an IP address", fix }];
 }
 
 function checkUnit(text: string): FieldError[] {
   if (isServerUnit(text)) return [];
-  const cure = "Name the service or socket that listens on the rule's ports, for example nginx.service.";
-  return [{ message: `${JSON.stringify(text)} is not the systemd unit of a server`, cure }];
+  const fix = "Name the service or socket that listens on the rule's ports, for example nginx.service.";
+  return [{ message: `${JSON.stringify(text)} is not the systemd unit of a server`, fix }];
 }
 
 type Path = (string | number)[];
@@ -200,31 +200,31 @@ const say = defineMessages({
   "not-an-address": () => ({ message: "write a network or an address, for example 192.0.2.0/24" }),
   "host-bits-set": (text: string, source: Cidr) => ({
     message: `${text} is not a network address`,
-    cure: `Write ${cidrText(networkOf(source))} for the whole network, or ${source.address} for one client.`,
+    fix: `Write ${cidrText(networkOf(source))} for the whole network, or ${source.address} for one client.`,
   }),
   "probe-and-probes": () => ({
     path: ["probe"],
     about: ["both"],
     message: "a rule cannot have both probe and probes",
-    cure: "Move the probe into the list under probes.",
+    fix: "Move the probe into the list under probes.",
   }),
   "reload-without-service": () => ({
     path: ["reloadOnDrain"],
     about: ["reload"],
     message: "reloadOnDrain needs a systemd service to reload",
-    cure: "Name the rule's server, for example unit: nginx.service.",
+    fix: "Name the rule's server, for example unit: nginx.service.",
   }),
   "probes-port-0": (path: Path) => ({
     path,
     about: ["port-0"],
     message: "the rule starts at port 0, which cannot be probed",
-    cure: "Set the probe's port, for example tcp: { port: 80 }.",
+    fix: "Set the probe's port, for example tcp: { port: 80 }.",
   }),
   "probes-udp": (path: Path) => ({
     path,
     about: ["udp"],
     message: "the rule covers only UDP, so a TCP or HTTP probe cannot use its port",
-    cure: "Set a TCP port for the probe, or use a script, unit or process probe.",
+    fix: "Set a TCP port for the probe, or use a script, unit or process probe.",
   }),
 });
 

@@ -1,5 +1,5 @@
 /** The steps, warnings and refusals of a switch from keepalived, or back to it. */
-import { cureWith } from "../fixes/fix.ts";
+import { fixWith } from "../fixes/fix.ts";
 import {
   defineMessages,
   formatList,
@@ -73,50 +73,50 @@ export const refusal = defineMessages({
   "cannot-take-part": (node: string, obstacle: string) => ({
     message: `${node} cannot take part in the switch`,
     reason: allTakePart,
-    cure: obstacle,
+    fix: obstacle,
   }),
   suspended: (cluster: string, host: string) => ({
     message: `${host} is suspended`,
     reason: allTakePart,
-    ...cureWith`${{ kind: "host", verb: "resume", cluster, host }}.`,
+    ...fixWith`${{ kind: "host", verb: "resume", cluster, host }}.`,
   }),
   "unknown-addresses": (node: string, problem: string) => ({
     message: `keepalived on ${node} may have other addresses: ${problem}`,
     reason: `The switch stops all of keepalived on ${node}.`,
-    cure: "If it has none, switch with --force.",
+    fix: "If it has none, switch with --force.",
   }),
   "other-addresses": (cluster: string, node: string, addresses: readonly string[]) => ({
     message: `Clients would lose ${formatList(addresses)}, which keepalived on ${node} also serves`,
     reason: `The switch stops all of keepalived on ${node}.`,
-    cure: `Add ${formatList(addresses)} to ${cluster}, or move that part of the configuration to another keepalived. If no client needs it, switch with --force.`,
+    fix: `Add ${formatList(addresses)} to ${cluster}, or move that part of the configuration to another keepalived. If no client needs it, switch with --force.`,
   }),
   "already-started": (cluster: string, started: Machines, live: Machines) => ({
     message: `${names(started)} of ${cluster} ${started.length === 1 ? "is" : "are"} already started`,
     reason: "A switch starts from a stopped cluster.",
     ...(live.length > 0
       ? {
-          cure: `If the cluster serves its clients, run systemctl disable --now keepalived on ${names(live)}. Otherwise stop the cluster and switch again.`,
+          fix: `If the cluster serves its clients, run systemctl disable --now keepalived on ${names(live)}. Otherwise stop the cluster and switch again.`,
         }
-      : cureWith`There is nothing to switch. To start the remaining hosts, ${{ kind: "host", verb: "start", cluster, host: null }}.`),
+      : fixWith`There is nothing to switch. To start the remaining hosts, ${{ kind: "host", verb: "start", cluster, host: null }}.`),
   }),
   "no-agent": (cluster: string, vip: string, mac: string) => ({
     message: `${vip} is in use by ${mac}, which is not a keepalived on an enrolled machine`,
     reason: "Bulkhead cannot stop it, so two machines would answer for the address.",
-    cure: `Enroll every machine that runs keepalived for it; they need no role in the fleet file. ${byHand(cluster)}`,
+    fix: `Enroll every machine that runs keepalived for it; they need no role in the fleet file. ${byHand(cluster)}`,
   }),
   "not-a-unit": (cluster: string, node: string) => ({
     message: `keepalived on ${node} does not run as a systemd unit`,
     reason: "Bulkhead could not start it again if the switch fails.",
-    cure: `Run it as keepalived.service. ${byHand(cluster)}`,
+    fix: `Run it as keepalived.service. ${byHand(cluster)}`,
   }),
   "already-running": (cluster: string, running: Machines) => ({
     message: `keepalived is already running on ${names(running)}`,
     reason: "There is nothing to switch back.",
-    cure: `If hosts of ${cluster} are still started, and keepalived serves the clients, run bulkhead wlbs stop ${shellWord(cluster)} --yes.`,
+    fix: `If hosts of ${cluster} are still started, and keepalived serves the clients, run bulkhead wlbs stop ${shellWord(cluster)} --yes.`,
   }),
   "none-replaced": (cluster: string) => ({
     message: `No keepalived was stopped by a switch to ${cluster}`,
     reason: "Bulkhead starts only a keepalived that it has stopped.",
-    cure: `If you stopped it yourself and want it back, run bulkhead wlbs stop ${shellWord(cluster)} --yes, and start keepalived right afterward.`,
+    fix: `If you stopped it yourself and want it back, run bulkhead wlbs stop ${shellWord(cluster)} --yes, and start keepalived right afterward.`,
   }),
 });

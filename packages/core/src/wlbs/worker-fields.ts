@@ -58,6 +58,6 @@ export const workerShape = {
 
 function checkUnit(text: string): FieldError[] {
   if (isWorkerUnit(text)) return [];
-  const cure = "Name a service or timer of your application, for example jobs.service or cleanup.timer.";
-  return [{ message: `${JSON.stringify(text)} cannot be the systemd unit of a worker`, cure }];
+  const fix = "Name a service or timer of your application, for example jobs.service or cleanup.timer.";
+  return [{ message: `${JSON.stringify(text)} cannot be the systemd unit of a worker`, fix }];
 }

@@ -5,7 +5,7 @@ export function unknownNode(name: string): Refusal {
   return createRefusal("B-unknown-node", [["node", name]], {
     message: `There is no enrolled node ${name}`,
     reason: "It was never enrolled, or it has been revoked.",
-    cure: "Check the name in the node list.",
+    fix: "Check the name in the node list.",
   });
 }
 
@@ -13,7 +13,7 @@ export function nodeInUse(name: string, place: string): Refusal {
   return createRefusal("B-node-in-use", [["node", name]], {
     message: `Node ${name} is ${place}`,
     reason: "If it were revoked now, the fleet file would refer to a machine that does not exist.",
-    cure: `If it is a front host, drain it first: bulkhead wlbs drainstop ${shellWord(name)} --wait. Delete it from the file that bulkhead export prints, and deploy that with bulkhead apply -f FILE. Then revoke it.`,
+    fix: `If it is a front host, drain it first: bulkhead wlbs drainstop ${shellWord(name)} --wait. Delete it from the file that bulkhead export prints, and deploy that with bulkhead apply -f FILE. Then revoke it.`,
   });
 }
 
@@ -22,6 +22,6 @@ export function stalePlan(planId: string): Refusal {
     message: "The fleet has changed since this plan was created",
     reason:
       "Another plan was applied in the meantime, and a plan is valid only for the state it was based on.",
-    cure: "Create a new plan, review its changes, and apply it.",
+    fix: "Create a new plan, review its changes, and apply it.",
   });
 }

@@ -42,7 +42,7 @@ export function tokenUnknown(): Refusal {
   return refusal("B-enrolment-token", null, {
     message: "Unknown enrollment token",
     reason: "It was not copied completely, or it was issued by another controller.",
-    cure: 'Copy the token again, or create a new one (under Machines in the console, or with "bulkhead nodes token NAME").',
+    fix: 'Copy the token again, or create a new one (under Machines in the console, or with "bulkhead nodes token NAME").',
   });
 }
 
@@ -51,7 +51,7 @@ export function tokenUsed(token: Token, at: Date): Refusal {
   return refusal("B-enrolment-token", token.node, {
     message: `${tokenText(token)} was ${isSingle ? "already used" : "used up"} at ${utcTime(at)}`,
     reason: isSingle ? "A token can be used only once." : "That many machines have enrolled with it.",
-    cure: newTokenFix(token),
+    fix: newTokenFix(token),
   });
 }
 
@@ -59,7 +59,7 @@ export function tokenExpired(token: Token, at: Date): Refusal {
   return refusal("B-enrolment-token", token.node, {
     message: `${tokenText(token)} expired at ${utcTime(at)}`,
     reason: "A token's lifetime is set when it is created.",
-    cure: newTokenFix(token),
+    fix: newTokenFix(token),
   });
 }
 
@@ -67,7 +67,7 @@ export function tokenRevoked(token: Token, at: Date): Refusal {
   return refusal("B-enrolment-token", token.node, {
     message: `${tokenText(token)} was revoked at ${utcTime(at)}`,
     reason: "An admin revoked the token or the node, or the admin who issued the token lost that role.",
-    cure: newTokenFix(token),
+    fix: newTokenFix(token),
   });
 }
 
@@ -75,7 +75,7 @@ export function unusableName(message: string): Refusal {
   return refusal("B-node-name", null, {
     message,
     reason: "With this token, a node is named after its machine.",
-    cure: `${otherNameFix} The token is still valid.`,
+    fix: `${otherNameFix} The token is still valid.`,
   });
 }
 
@@ -83,7 +83,7 @@ export function otherName(node: string, wanted: string): Refusal {
   return refusal("B-node-name", node, {
     message: `This token is for ${node}, not for ${wanted}`,
     reason: "A token that was created for a name enrolls only that node.",
-    cure: "Run the install command without BULKHEAD_NAME, or use another token.",
+    fix: "Run the install command without BULKHEAD_NAME, or use another token.",
   });
 }
 
@@ -91,7 +91,7 @@ export function nameInUse(node: string): Refusal {
   return refusal("B-node-name-taken", node, {
     message: `A node named ${node} is already enrolled`,
     reason: "This token enrolls only new nodes.",
-    cure: `${otherNameFix} If this machine is ${node} or replaces it, use a token from "bulkhead nodes token ${shellWord(node)}" instead.`,
+    fix: `${otherNameFix} If this machine is ${node} or replaces it, use a token from "bulkhead nodes token ${shellWord(node)}" instead.`,
   });
 }
 
@@ -99,7 +99,7 @@ export function sameMachine(wanted: string, existing: string): Refusal {
   return createRefusal("R2", [nodeObject(wanted), nodeObject(existing)], {
     message: `${wanted} and ${existing} are the same machine`,
     reason: "A machine can be only one node. With two names, it could be given both services.",
-    cure: `Keep using it as ${existing}. If that name is in no cluster, you can revoke it and enroll again. A cloned machine needs its own machine ID (rm -f /etc/machine-id /var/lib/dbus/machine-id; systemd-machine-id-setup).`,
+    fix: `Keep using it as ${existing}. If that name is in no cluster, you can revoke it and enroll again. A cloned machine needs its own machine ID (rm -f /etc/machine-id /var/lib/dbus/machine-id; systemd-machine-id-setup).`,
   });
 }
 
@@ -107,7 +107,7 @@ export function nameTaken(node: string): Refusal {
   return refusal("B-node-name-taken", node, {
     message: `The name ${node} belongs to another machine`,
     reason: "Replacing a machine requires a replacement token.",
-    cure: `If this machine replaces the old one, create a token with "bulkhead nodes replace ${shellWord(node)}" (console: Nodes, Replace this machine). Otherwise, choose another name.`,
+    fix: `If this machine replaces the old one, create a token with "bulkhead nodes replace ${shellWord(node)}" (console: Nodes, Replace this machine). Otherwise, choose another name.`,
   });
 }
 
@@ -115,6 +115,6 @@ export function stillReporting(node: string): Refusal {
   return refusal("B-node-reports", node, {
     message: `The old machine ${node} is reporting again`,
     reason: "Two machines would be running under the same name.",
-    cure: `Choose another name for the new machine. If it is to replace the old one, drain that one, power it off, and run the install command again with the same token.`,
+    fix: `Choose another name for the new machine. If it is to replace the old one, drain that one, power it off, and run the install command again with the same token.`,
   });
 }

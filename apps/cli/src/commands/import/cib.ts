@@ -19,7 +19,7 @@ export function addImportCib(group: Command, session: Session): void {
     .option("--name <name>", "name of the pair (default: the cluster's name in the file)")
     .action(async (file: string, { output, name }: { output?: string; name?: string }) => {
       const problem = name === undefined ? null : nameProblem("cluster", name);
-      if (problem !== null) throw new Failure(`${problem.message}. ${problem.cure}`, { exitCode: 2 });
+      if (problem !== null) throw new Failure(`${problem.message}. ${problem.fix}`, { exitCode: 2 });
       const { policy, ...report } = await findingsIn(file, name);
       const { formatPair } = await import("@bulkhead/spec");
       const marks = report.unknown.map(({ object, text }) => `#   ${object}: ${text}\n`).join("");

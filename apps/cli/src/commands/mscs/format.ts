@@ -309,7 +309,7 @@ export function driftText({ cluster, lines, foreign }: DriftAnswer): string {
   const head = lines.length === 0 ? [`The Pacemaker configuration of ${cluster} matches its policy.`] : [];
   const rows = lines.map(({ object, wanted, found }) => [object, wanted ?? "absent", found ?? "absent"]);
   const body = rows.length === 0 ? [] : [table(["object", "policy", "pacemaker"], rows)];
-  const cure =
+  const fix =
     rows.length === 0
       ? []
       : [
@@ -317,5 +317,5 @@ export function driftText({ cluster, lines, foreign }: DriftAnswer): string {
         ];
   const others =
     foreign.length === 0 ? [] : [`Not managed by Bulkhead and left unchanged: ${foreign.join(", ")}`];
-  return [...head, ...body, ...cure, ...others].join("\n");
+  return [...head, ...body, ...fix, ...others].join("\n");
 }

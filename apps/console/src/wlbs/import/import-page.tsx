@@ -44,7 +44,7 @@ function ImportForm() {
       ? null
       : findName(namesIn(file), name)
         ? `The fleet file already has ${name}.`
-        : (nameProblem("cluster", name)?.cure ?? null);
+        : (nameProblem("cluster", name)?.fix ?? null);
   // The live state changes every second, and the machines' addresses rarely do.
   const machinesJson = JSON.stringify(machines);
   const typed = useDeferredValue(hosts);

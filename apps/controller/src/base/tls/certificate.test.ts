@@ -65,7 +65,7 @@ describe("a certificate of one's own", () => {
     expect(await readCertificate(options)).toMatchObject({ authority: null });
   });
 
-  it("is refused with a cure when browsers would refuse it", async () => {
+  it("is refused with a fix when browsers would refuse it", async () => {
     const { files, options } = await brought();
     const refused = (more: object) => expect(readCertificate({ ...options, ...more })).rejects;
     await refused({ nowMs: () => now + 91 * dayMs }).toThrow(/expired on 2\d{3}-\d\d-\d\d\. Renew it/);

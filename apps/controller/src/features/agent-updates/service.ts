@@ -11,7 +11,7 @@ export function agentUpdatesService(fleetCache: FleetCache, updates: AgentUpdate
       const unknown = names.find((name) => fleetCache.node(name) === null);
       if (unknown !== undefined) {
         const known = fleetCache.nodes.map((node) => node.name).join(", ");
-        return { missing: `node "${unknown}"`, cure: `Enrolled nodes: ${known || "none"}.` };
+        return { missing: `node "${unknown}"`, fix: `Enrolled nodes: ${known || "none"}.` };
       }
       const rows = fleetCache.nodes.filter(({ name }) => names.length === 0 || names.includes(name));
       // Skips agents that are up to date or cannot update themselves.

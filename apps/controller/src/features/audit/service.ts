@@ -29,7 +29,7 @@ export function auditService({ db, clock, forwarder, logGuard }: AuditServiceOpt
     check: async () => ({ checkpoint: await logGuard.checkAll(), ...logGuard.integrity }),
     async accept(actor, reason) {
       if (await logGuard.accept(actor, reason)) return logGuard.integrity;
-      return { missing: "An audit log fault", cure: "To verify the log, run: bulkhead audit check" };
+      return { missing: "An audit log fault", fix: "To verify the log, run: bulkhead audit check" };
     },
     targets: () => forwarder.targets,
     async sendTo(actor, input) {
@@ -37,7 +37,7 @@ export function auditService({ db, clock, forwarder, logGuard }: AuditServiceOpt
       const row = completedTarget(input, before);
       const { sentSeq: after } = row;
       const { seq } = await db.audit.head();
-      if (after > seq) return { missing: `Event ${after}`, cure: `The audit log ends at event ${seq}.` };
+      if (after > seq) return { missing: `Event ${after}`, fix: `The audit log ends at event ${seq}.` };
       const refusals = refuseTarget(row);
       if (refusals.length > 0) {
         const entry = { ...targetEntry("audit.send-to", row.url), detail: refusalDetail(refusals) };
@@ -67,7 +67,7 @@ export function auditService({ db, clock, forwarder, logGuard }: AuditServiceOpt
       });
       forwarder.drop(url);
       if (isGone) return { stopped: url };
-      return { missing: `Target ${url}`, cure: "To list the targets, run: bulkhead audit targets" };
+      return { missing: `Target ${url}`, fix: "To list the targets, run: bulkhead audit targets" };
     },
     async refused(actor, procedure, refusal) {
       const object = { kind: "procedure", name: procedure };

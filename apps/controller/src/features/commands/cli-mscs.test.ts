@@ -113,8 +113,8 @@ describe("orders", () => {
     ["move data:sql --deadline soon", /60s, 5m or 2h/],
     ["what-if data --node-loss db-1 --witness-loss", /Specify exactly one event/],
     ["what-if data --fail nope", /GROUP\/RESOURCE/],
-  ])("%s is wrong usage: exit code 2 and the cure", async (line, cure) => {
-    expect(await mscs(line)).toMatchObject({ code: 2, err: expect.stringMatching(cure) });
+  ])("%s is wrong usage: exit code 2 and the fix", async (line, fix) => {
+    expect(await mscs(line)).toMatchObject({ code: 2, err: expect.stringMatching(fix) });
   });
 
   it("name what exists when something does not", async () => {
@@ -274,7 +274,7 @@ describe("judgements", () => {
     expect(out).toContain("1. fence db-1");
   });
 
-  it("validate tells every test that does not pass with its cure, and writes the page", async () => {
+  it("validate tells every test that does not pass with its fix, and writes the page", async () => {
     const facts = {
       "db-1": sampleNodeFacts("db-1"),
       "db-2": sampleNodeFacts("db-2", { runningPair: "legacy" }),

@@ -89,8 +89,8 @@ it.each([
   [{ kind: "move", group: "mail", to: "db-1" }, "Available: sql."],
   [{ kind: "resourceFailure", group: "sql", resource: "tape" }, "Available: disk, ip, db."],
   [{ kind: "linkLoss", network: "beat" }, "Available:"],
-])("an event about nothing is a 404, not a calm answer: %j", async (question, cure) => {
-  expect(await ask(question)).toMatchObject({ status: 404, message: expect.stringContaining(cure) });
+])("an event about nothing is a 404, not a calm answer: %j", async (question, fix) => {
+  expect(await ask(question)).toMatchObject({ status: 404, message: expect.stringContaining(fix) });
 });
 
 it("an unknown state is no state to start from", async () => {

@@ -85,10 +85,10 @@ export class ControllerRegistry {
     const url = typed.replace(/\/$/, "");
     const member = this.#members.get(url);
     if (!member?.isAway) {
-      const cure = member
+      const fix = member
         ? "It is running. If you no longer need it, stop it first."
         : `The controllers are ${formatList([...this.#members.keys()])}.`;
-      return { missing: `Offline controller ${url}`, cure };
+      return { missing: `Offline controller ${url}`, fix };
     }
     this.#members.delete(url);
     await this.#store("controller.forget", url, { actor }).catch((error: unknown) => {

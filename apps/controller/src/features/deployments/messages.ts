@@ -86,7 +86,7 @@ export const say = defineMessages({
     `The fleet file has the previous configuration of ${cluster} again.`,
   "rollback-running": () => ({
     reason: "Stopping a rollback would leave the faulty change on some nodes.",
-    cure: "Wait for it to finish. To keep the change, apply it again with --no-rollback.",
+    fix: "Wait for it to finish. To keep the change, apply it again with --no-rollback.",
   }),
 
   // The nodes, once it has finished.

@@ -1,13 +1,20 @@
 /** Refusals from planning and applying, other than the placement rules. */
+
 import type { RevertedChanges } from "@bulkhead/api";
-import { createRefusal, formatList, type Refusal } from "@bulkhead/core/fleet";
+import {
+  createRefusal,
+  createWarning,
+  formatList,
+  type Refusal,
+  type RefusalText,
+} from "@bulkhead/core/fleet";
 import { shortHash, utcTime } from "@bulkhead/core/format";
 
 export function planUnknown(planId: string): Refusal {
   return createRefusal("B-plan-unknown", [["deployment", planId]], {
     message: `Plan ${planId} does not exist`,
     reason: "Only a stored plan can be applied, so that the deployment matches what was reviewed.",
-    cure: "Create a plan from the fleet file and apply it.",
+    fix: "Create a plan from the fleet file and apply it.",
   });
 }
 
@@ -15,7 +22,7 @@ export function planHashDiffers(planId: string): Refusal {
   return createRefusal("B-plan-hash", [["deployment", planId]], {
     message: `The hash does not match plan ${planId}`,
     reason: "The hash ensures that the plan you apply is the one you reviewed.",
-    cure: "Open the plan again, review its changes, and apply it with the hash shown there.",
+    fix: "Open the plan again, review its changes, and apply it with the hash shown there.",
   });
 }
 
@@ -23,7 +30,7 @@ export function planUnreadable(planId: string): Refusal {
   return createRefusal("B-plan-unreadable", [["deployment", planId]], {
     message: `Plan ${planId} was created from a fleet file that could not be parsed`,
     reason: "There is nothing to apply without a valid fleet file.",
-    cure: "Fix the errors listed in the plan, then plan again.",
+    fix: "Fix the errors listed in the plan, then plan again.",
   });
 }
 
@@ -38,7 +45,7 @@ export function planStale(planId: string, cause: keyof typeof staleCauses): Refu
     message: `Plan ${planId} is out of date: ${staleCauses[cause]}`,
     reason:
       "A plan applies only to the state it was based on, so that admins don't overwrite each other's changes.",
-    cure: "Plan the fleet file again, review the changes, and apply the new plan.",
+    fix: "Plan the fleet file again, review the changes, and apply the new plan.",
   });
 }
 
@@ -46,11 +53,11 @@ export function ambiguousId(prefix: string): Refusal {
   return createRefusal("B-deployment-id", [["deployment", prefix]], {
     message: `More than one deployment ID starts with ${prefix}`,
     reason: "A shortened ID must identify one deployment.",
-    cure: "Enter more of the ID.",
+    fix: "Enter more of the ID.",
   });
 }
 
-export function cannotUndo(id: string, why: Pick<Refusal, "reason" | "cure">): Refusal {
+export function cannotUndo(id: string, why: Pick<RefusalText, "reason" | "fix">): Refusal {
   return createRefusal("B-undo", [["deployment", id]], {
     message: `Deployment ${shortHash(id)} cannot be undone`,
     ...why,
@@ -61,35 +68,33 @@ const nodeRefs = (nodes: readonly string[]) => nodes.map((name) => ({ kind: "nod
 
 /** A warning, because these nodes don't appear in the plan's changes. */
 export function retryWarning(nodes: readonly string[]): Refusal {
-  return {
-    rule: "B-retry",
-    severity: "warn",
-    objects: nodeRefs(nodes),
+  return createWarning("B-retry", nodeRefs(nodes), {
     message: `This plan retries a stopped deployment on ${formatList(nodes)}`,
     reason:
       "The stopped change is still in the fleet file. If it is faulty, it will now reach the remaining nodes.",
-    cure: "Fix the cause or undo the change first. To deploy other clusters in the meantime, use --only.",
-  };
+    fix: "Fix the cause or undo the change first. To deploy other clusters in the meantime, use --only.",
+  });
 }
 
 export function behindStoppedRollout(node: string, behind: readonly string[]): Refusal {
   return createRefusal("B-stopped", nodeRefs([node]), {
     message: `${node} cannot get a new policy, because a deployment stopped before it reached ${formatList(behind)}`,
     reason: "A new policy would contain the stopped change.",
-    cure: "Fix the cause or undo the change, then apply the fleet file.",
+    fix: "Fix the cause or undo the change, then apply the fleet file.",
   });
 }
 
 /** Only a warning, so that scripts whose file is the source of truth keep working and log it. */
 export function revertWarning({ places, by, at }: RevertedChanges): Refusal {
-  return {
-    rule: "B-takes-back",
-    severity: "warn",
-    objects: places.slice(0, 6).map((name) => ({ kind: "fleet", name })),
-    message: `This file would undo what ${formatList(by)} deployed: ${formatList(places)}`,
-    reason: `It has the settings of an earlier revision there. The last deployment since then was at ${utcTime(at)}.`,
-    cure: "If you mean to undo that, ignore this warning. To keep both changes, apply with --merge, or export the fleet file again and redo your change there.",
-  };
+  return createWarning(
+    "B-takes-back",
+    places.slice(0, 6).map((name) => ({ kind: "fleet", name })),
+    {
+      message: `This file would undo what ${formatList(by)} deployed: ${formatList(places)}`,
+      reason: `It has the settings of an earlier revision there. The last deployment since then was at ${utcTime(at)}.`,
+      fix: "If you mean to undo that, ignore this warning. To keep both changes, apply with --merge, or export the fleet file again and redo your change there.",
+    },
+  );
 }
 
 export function notInFile(missing: readonly string[], known: readonly string[]): Refusal {
@@ -98,6 +103,6 @@ export function notInFile(missing: readonly string[], known: readonly string[]):
     message: `The file has no cluster or pair ${formatList(missing)}`,
     reason:
       "With --only, the named clusters and pairs are taken from the file, and everything else stays as deployed.",
-    cure: `The file defines: ${formatList(known) || "nothing"}. To remove a cluster or pair, delete it from the complete fleet file (bulkhead export).`,
+    fix: `The file defines: ${formatList(known) || "nothing"}. To remove a cluster or pair, delete it from the complete fleet file (bulkhead export).`,
   });
 }

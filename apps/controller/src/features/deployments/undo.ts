@@ -19,7 +19,7 @@ export async function undoFile(
   { db, fleetCache }: Sources,
   { id, planId, planHash }: DeploymentRow,
 ): Promise<UndoFile | { refusals: Refusal[] }> {
-  const refuse = (reason: string, cure: string) => ({ refusals: [cannotUndo(id, { reason, cure })] });
+  const refuse = (reason: string, fix: string) => ({ refusals: [cannotUndo(id, { reason, fix })] });
   const nothing = (reason: string) => refuse(reason, "To see what was deployed, run: bulkhead deployments");
   // A key rotation deploys the active plan again.
   if ((await db.deployments.firstOf(planHash))?.id !== id)

@@ -44,7 +44,7 @@ export function select(fleet: FleetSnapshot, name: string | null, isFleetWide: b
     const names = [...all.map((place) => place.name), ...(isFleetWide ? ["controller"] : [])].slice(-20);
     return {
       missing: `A deployed cluster, pair, service or node named ${name}`,
-      cure: `Omit the name, or use one of: ${names.join(", ")}.`,
+      fix: `Omit the name, or use one of: ${names.join(", ")}.`,
     };
   }
   const includes: Selection["includes"] = ({ place, nodes, service }) => {

@@ -48,7 +48,7 @@ export function doctorService(sources: Sources, disks: DiskWatch): DoctorContext
     async accept(caller, { id, reason }) {
       const found = await report(caller, { name: id.split(":")[0] ?? "", fresh: false });
       const risk = "risks" in found ? found.risks.find(hasId(id)) : undefined;
-      if (risk === undefined) return { missing: `Risk ${id}`, cure: listHint };
+      if (risk === undefined) return { missing: `Risk ${id}`, fix: listHint };
       if (risk.source === "problem") return { refusals: [refuseProblem(risk)] };
       const { formerId, currentId = risk.id, place, severity, message } = risk;
       const acceptance = {
@@ -67,7 +67,7 @@ export function doctorService(sources: Sources, disks: DiskWatch): DoctorContext
     },
     async unaccept(caller, id) {
       const acceptance = (await acceptedFor(caller)).find(hasId(id));
-      if (acceptance === undefined) return { missing: `Accepted risk ${id}`, cure: listHint };
+      if (acceptance === undefined) return { missing: `Accepted risk ${id}`, fix: listHint };
       await acceptances.change(caller, "risk.unaccept", acceptance);
       return acceptance;
     },
@@ -78,7 +78,7 @@ function refuseProblem({ code, fix, repair }: Risk): Refusal {
   return createRefusal("B-risk", [], {
     message: `${code} is a current problem, and cannot be accepted`,
     reason: "The acceptance would also hide the next failure of this kind.",
-    cure: fix,
-    ...(repair && { repair }),
+    fix,
+    repair,
   });
 }

@@ -57,7 +57,7 @@ async function plan(
     if (typeof target !== "string")
       return {
         missing: `A single service or node named ${text}`,
-        cure: `Use one of: ${candidatesText(target)}.`,
+        fix: `Use one of: ${candidatesText(target)}.`,
       };
     request.targets.push(target);
   }

@@ -3,14 +3,14 @@
 import { randomUUID } from "node:crypto";
 import type { JobView } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
-import type { Message, Refusal } from "@bulkhead/core/fleet";
+import type { Message, RefusalText } from "@bulkhead/core/fleet";
 import type { FixAction } from "@bulkhead/core/problems";
 import type { JobRow, JobStepRow, Tx } from "@bulkhead/db";
 import type { PollCheck } from "./poll.ts";
 
 export type FinalState = Exclude<JobRow["state"], "running">;
 
-export type CancelRefusal = Message<Pick<Refusal, "reason" | "cure">>;
+export type CancelRefusal = Message<Pick<RefusalText, "reason" | "fix">>;
 
 /** Thrown by a job's waits once it is canceled. */
 export class JobCanceled extends Error {}

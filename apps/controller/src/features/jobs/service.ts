@@ -3,7 +3,7 @@
 import type { Actor, JobStepView, JobView, Services } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
 import { createRefusal, defineMessages, type Message, type Refusal, render } from "@bulkhead/core/fleet";
-import { cureBy } from "@bulkhead/core/problems";
+import { fixBy } from "@bulkhead/core/problems";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import type { Base } from "../../base/feature.ts";
 import { jobEvent, refuse } from "./job-events.ts";
@@ -15,11 +15,11 @@ import type { RunningJob } from "./running-job.ts";
 const say = defineMessages({
   retrying: () => "Interrupted by an error and retrying. See the controller's log.",
   "in-backup": () => "In progress when the backup was made.",
-  finished: () => ({ reason: "It is no longer running.", cure: "Check its result: bulkhead jobs" }),
-  canceling: (by: string) => ({ reason: `${by} has already canceled it.`, cure: "Wait for it to stop." }),
+  finished: () => ({ reason: "It is no longer running.", fix: "Check its result: bulkhead jobs" }),
+  canceling: (by: string) => ({ reason: `${by} has already canceled it.`, fix: "Wait for it to stop." }),
   child: (parentId: string) => ({
     reason: `It is part of job ${parentId.slice(0, 8)}.`,
-    cure: "Cancel that job instead.",
+    fix: "Cancel that job instead.",
   }),
   "cannot-cancel": (id: string, why: CancelRefusal) =>
     createRefusal("B-job-cancel", [], {
@@ -31,7 +31,7 @@ const say = defineMessages({
       message: `Job ${id.slice(0, 8)} cannot be resumed`,
       reason:
         parentId === null ? "It is not held after a restore." : `It is part of job ${parentId.slice(0, 8)}.`,
-      ...cureBy("Check its state", { kind: "show", what: "job", name: parentId ?? id }),
+      ...fixBy("Check its state", { kind: "show", what: "job", name: parentId ?? id }),
     }),
 });
 

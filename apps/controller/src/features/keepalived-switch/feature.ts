@@ -91,7 +91,7 @@ function busy(cluster: string, work: string): Refusal {
   return switchRefusal(cluster, {
     message: `${cluster} is busy with ${work}`,
     reason: "Both would start and stop the same hosts.",
-    cure: "Wait until it has finished.",
+    fix: "Wait until it has finished.",
   });
 }
 
@@ -99,7 +99,7 @@ function changed({ cluster, nodes }: SwitchPlan): Refusal {
   return switchRefusal(cluster, {
     message: "The machines of the switch have changed since its steps were shown",
     reason: `It would now involve ${formatList(nodes)}.`,
-    cure: "Review its steps again.",
+    fix: "Review its steps again.",
   });
 }
 
@@ -107,7 +107,7 @@ function unconfirmed(cluster: string): Refusal {
   const words = {
     message: `The switch moves all clients of ${cluster}`,
     reason: "It stops the side that serves them now.",
-    cure: "Review its steps, and confirm it.",
+    fix: "Review its steps, and confirm it.",
   };
   return { ...switchRefusal(cluster, words), rule: "B-confirm" };
 }

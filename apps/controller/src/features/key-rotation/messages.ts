@@ -1,6 +1,6 @@
 /** The status messages and refusals of a key rotation. */
 import { createRefusal, defineMessages, formatList, type Objects, type Refusal } from "@bulkhead/core/fleet";
-import { asCure, heldFix } from "@bulkhead/core/problems";
+import { heldFix } from "@bulkhead/core/problems";
 import { jobLabel, type LockHolder } from "../jobs/job-kind.ts";
 
 const are = (hosts: string[]): string => `${formatList(hosts)} ${hosts.length === 1 ? "is" : "are"}`;
@@ -22,7 +22,7 @@ export const say = defineMessages({
     return createRefusal("B-key-rotation", [["wlbs-cluster", cluster], ...hosts], {
       message: `The heartbeat key of ${cluster} cannot be changed now: ${problems.join(", and ")}`,
       reason: "A host that does not get the new key would be locked out of its cluster.",
-      cure: job
+      fix: job
         ? `Wait until ${jobLabel(job)} has finished, then try again.`
         : `Connect ${formatList(named)} and apply the fleet file, or remove ${them(named)} from the file. Then try again.`,
     });
@@ -31,17 +31,17 @@ export const say = defineMessages({
     createRefusal("B-key-rotation", [["wlbs-cluster", cluster]], {
       message: `The previous key rotation of ${cluster} is still being canceled`,
       reason: "Its new key has not been discarded yet.",
-      cure: "Try again in a moment.",
+      fix: "Try again in a moment.",
     }),
   "earlier-held": (cluster: string, id: string) =>
     createRefusal("B-key-rotation", [["wlbs-cluster", cluster]], {
       message: `An earlier key rotation of ${cluster} is held`,
       reason: "It was restored from a backup.",
-      ...asCure(heldFix(id)),
+      ...heldFix(id),
     }),
   "may-be-signing": () => ({
     reason: "Hosts may already be signing with the new key, so discarding it could interrupt heartbeats.",
-    cure: "Let the rotation finish. If a host is blocking it, reconnect that host or remove it from the fleet file.",
+    fix: "Let the rotation finish. If a host is blocking it, reconnect that host or remove it from the fleet file.",
   }),
   waiting: (hosts: string[]) => `Waiting for ${formatList(hosts)} to confirm.`,
   offline: (hosts: string[]) =>

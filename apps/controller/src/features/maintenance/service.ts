@@ -47,7 +47,7 @@ export function maintenanceService({
       if (jobWindows().some(isMeant) && !windows.active.some(isMeant))
         return {
           missing: `A window that you started on ${wanted}`,
-          cure: "Its window belongs to a patch run, maintenance or drill, and ends with it: bulkhead jobs",
+          fix: "Its window belongs to a patch run, maintenance or drill, and ends with it: bulkhead jobs",
         };
       const names = [...new Set([...windows.active, ...reboots.windows()].map((work) => work.name))];
       const name = findName(names, wanted);
@@ -61,6 +61,6 @@ export function maintenanceService({
 }
 
 function unknown(name: string, known: readonly string[]): Missing {
-  const cure = known.length === 0 ? "There are none." : `Choose one of: ${known.join(", ")}.`;
-  return { missing: `"${name}"`, cure };
+  const fix = known.length === 0 ? "There are none." : `Choose one of: ${known.join(", ")}.`;
+  return { missing: `"${name}"`, fix };
 }

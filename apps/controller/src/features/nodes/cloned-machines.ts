@@ -58,7 +58,7 @@ export function cloneRefusal({ node, kept, other }: ClonePair): Refusal {
   return createRefusal("B-clone", [["node", node]], {
     message: `Two machines claim to be ${node}: ${machineText(kept)} is connected, ${machineText(other)} is refused`,
     reason: "One is a clone of the other, with the same keys and policy, and may be serving its traffic.",
-    cure: `On ${other.hostname} at ${other.addresses[0] ?? "its address"}: ${newId}run the install command with a token for a new name. If that is the machine to keep, power off the other one.`,
+    fix: `On ${other.hostname} at ${other.addresses[0] ?? "its address"}: ${newId}run the install command with a token for a new name. If that is the machine to keep, power off the other one.`,
   });
 }
 

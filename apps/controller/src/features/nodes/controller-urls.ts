@@ -16,6 +16,6 @@ function addressRefusal(text: string): Refusal {
   return createRefusal("B-controller-address", [["fleet", "fleet"]], {
     message: `${text} is not a valid controller address`,
     reason: "Agents need an http:// or https:// URL with a host name or IP address, and optionally a port.",
-    cure: "Use a URL without a path, such as https://bulkhead.example.org or http://192.0.2.10:7700.",
+    fix: "Use a URL without a path, such as https://bulkhead.example.org or http://192.0.2.10:7700.",
   });
 }

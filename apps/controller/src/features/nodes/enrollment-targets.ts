@@ -69,7 +69,7 @@ export function unknownRefusal(name: string, { nodes }: FleetCache): Refusal {
   return createRefusal("B-unknown-node", [["node", name]], {
     message: `There is no enrolled node ${name}`,
     reason: "Only an enrolled node can be replaced.",
-    cure: `Enroll it as a new node with "bulkhead nodes token ${shellWord(name)}". Enrolled nodes: ${names || "none"}.`,
+    fix: `Enroll it as a new node with "bulkhead nodes token ${shellWord(name)}". Enrolled nodes: ${names || "none"}.`,
   });
 }
 
@@ -77,6 +77,6 @@ export function stillOnlineRefusal(row: NodeRow, sight: FleetState): Refusal {
   return createRefusal("B-node-reports", [["node", row.name]], {
     message: `${row.name} is still online, on ${machineText(row, sight)}`,
     reason: "This would replace a machine that is still serving.",
-    cure: `If its services can move, drain that machine and power it off first. To replace it while it is running, confirm with --yes. It then keeps serving until the new machine has enrolled.`,
+    fix: `If its services can move, drain that machine and power it off first. To replace it while it is running, confirm with --yes. It then keeps serving until the new machine has enrolled.`,
   });
 }

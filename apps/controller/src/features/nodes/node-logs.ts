@@ -2,8 +2,8 @@
 
 import type { LogQuery, Missing, NodeLogs } from "@bulkhead/api";
 import { managedDatabases, nodeLogs, nodeUnits, serverLogs } from "@bulkhead/core/fields";
-import { createRefusal, fullUnitName, type Refusal } from "@bulkhead/core/fleet";
-import { cureBy } from "@bulkhead/core/problems";
+import { createRefusal, fullUnitName, type Refusal, type RefusalText } from "@bulkhead/core/fleet";
+import { fixBy } from "@bulkhead/core/problems";
 import { type Masker, secretMasker } from "@bulkhead/core/secrets";
 import { type JournalQuery, parseJournalPage } from "@bulkhead/protocol";
 import type { FleetCache } from "../../base/fleet-cache.ts";
@@ -33,15 +33,14 @@ export function logsRefusal(
   if (!hub.isOnline(name))
     return unavailable(name, {
       reason: `${name} is not connected to the controller.`,
-      cure: 'Check its power and network. On the machine, run "journalctl -u bulkhead-agent".',
+      fix: 'Check its power and network. On the machine, run "journalctl -u bulkhead-agent".',
     });
   const inventory = live.get(name)?.inventory;
-  if (!inventory)
-    return unavailable(name, { reason: `${name} has only just connected.`, cure: "Try again." });
+  if (!inventory) return unavailable(name, { reason: `${name} has only just connected.`, fix: "Try again." });
   if (inventory.understands?.includes(feature)) return null;
   return unavailable(name, {
     reason: `Its agent (${inventory.agentVersion}) is too old to send ${feature === nodeLogs ? "logs" : "PostgreSQL's log"}.`,
-    ...cureBy("Update the agent", { kind: "updateAgent", node: name }),
+    ...fixBy("Update the agent", { kind: "updateAgent", node: name }),
   });
 }
 
@@ -60,7 +59,7 @@ export async function fetchLogs(
   if (units.length === 0)
     return {
       missing: `Unit ${unit} of ${name}`,
-      cure: `Logs are available only for Bulkhead's units and those in the fleet file: ${[...known, ...files].join(", ")}.`,
+      fix: `Logs are available only for Bulkhead's units and those in the fleet file: ${[...known, ...files].join(", ")}.`,
     };
   const refusal = logsRefusal(sources, name, file ? managedDatabases : nodeLogs);
   if (refusal) return { refusals: [refusal] };
@@ -74,10 +73,10 @@ export async function fetchLogs(
   }
   const failure = code === "ok" && !page.ok ? page.problem : masked(message.slice(0, 1_000));
   const reason = code === "timeout" ? `${name} did not answer within ${timeoutMs / 1000} s.` : failure;
-  return { refusals: [unavailable(name, { reason, cure: "Try again, or run journalctl on the machine." })] };
+  return { refusals: [unavailable(name, { reason, fix: "Try again, or run journalctl on the machine." })] };
 }
 
-function unavailable(name: string, text: Pick<Refusal, "reason" | "cure" | "repair">): Refusal {
+function unavailable(name: string, text: Pick<RefusalText, "reason" | "fix" | "repair">): Refusal {
   return createRefusal("B-node-logs", [["node", name]], {
     message: `Cannot read the logs of ${name}`,
     ...text,

@@ -145,7 +145,7 @@ async function makeToken(
 async function tokenStatus({ db, clock }: NodesServiceOptions, id: string): Promise<TokenStatus | Missing> {
   const token = await db.nodes.token(id);
   if (token === null)
-    return { missing: `Enrollment token ${id}`, cure: 'List the tokens with "bulkhead credentials".' };
+    return { missing: `Enrollment token ${id}`, fix: 'List the tokens with "bulkhead credentials".' };
   const { isRevoked, ...status } = token;
   if (isRevoked) return { state: "revoked", ...status };
   if (status.enrolled.length >= status.machines) return { state: "used", ...status };

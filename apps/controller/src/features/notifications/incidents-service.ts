@@ -107,13 +107,13 @@ function responses(
 }
 
 function unknown(id: string): Missing {
-  return { missing: `incident ${id}`, cure: "To list incidents, run bulkhead incidents." };
+  return { missing: `incident ${id}`, fix: "To list incidents, run bulkhead incidents." };
 }
 
 function tooManyNotes(id: string): Refusal {
   return createRefusal("B-incident-notes", [], {
     message: `Incident ${id} already has ${notesPerIncidentMax} notes`,
     reason: "Notes are stored and sent with the incident, so their number is limited.",
-    cure: "Continue in your ticket system.",
+    fix: "Continue in your ticket system.",
   });
 }

@@ -63,5 +63,5 @@ export function contactsService({ db, notifier, clock }: ContactsServiceOptions)
 }
 
 function unknown(name: string): Missing {
-  return { missing: `Contact point ${name}`, cure: "To list contact points, run bulkhead alerts." };
+  return { missing: `Contact point ${name}`, fix: "To list contact points, run bulkhead alerts." };
 }

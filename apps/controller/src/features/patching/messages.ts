@@ -2,7 +2,7 @@
 import type { PatchControl } from "@bulkhead/api";
 import { createRefusal, defineMessages, type Message, refusalLine, render } from "@bulkhead/core/fleet";
 import { type Machine, returnCommand } from "@bulkhead/core/patching";
-import { cureBy } from "@bulkhead/core/problems";
+import { fixBy } from "@bulkhead/core/problems";
 
 const participles = { pause: "paused", resume: "resumed", finish: "finished" };
 
@@ -21,13 +21,13 @@ export const say = defineMessages({
     createRefusal("B-patch-node", [["node", node]], {
       message: `${node} cannot run the update`,
       reason: render(why),
-      cure: `Fix that on ${node}, or leave it out of the run.`,
+      fix: `Fix that on ${node}, or leave it out of the run.`,
     }),
   "cannot-release": (node: string, why: Message) =>
     createRefusal("B-patch-node", [["node", node]], {
       message: `${node} cannot run the release script`,
       reason: render(why),
-      cure: `Fix that on ${node}, and release again.`,
+      fix: `Fix that on ${node}, and release again.`,
     }),
   "cannot-control": (id: string, verb: PatchControl, isOtherKind: boolean) =>
     createRefusal("B-patch-state", [], {
@@ -35,6 +35,6 @@ export const say = defineMessages({
       reason: isOtherKind
         ? `Only ${verb === "finish" ? "maintenance" : "a patch run"} can be ${participles[verb]}.`
         : "It has ended or was canceled.",
-      ...cureBy("Check its state", { kind: "show", what: "job", name: id }),
+      ...fixBy("Check its state", { kind: "show", what: "job", name: id }),
     }),
 });

@@ -38,7 +38,7 @@ export function planFacts(
     const names = new Set([...nodes.flatMap(({ clusters }) => clusters), ...namesOf(nodes)]);
     return {
       missing: `Cluster or node ${selected.unknown}`,
-      cure: `Available: ${formatList([...names]) || "none"}.`,
+      fix: `Available: ${formatList([...names]) || "none"}.`,
     };
   }
   const fleet = patchFleet(options, within);

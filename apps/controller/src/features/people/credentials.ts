@@ -2,7 +2,9 @@
  * Every credential belongs to the person who issued it, also if they used an API token to do so. Invitations, password reset links and
  * enrollment tokens stay valid only while their issuer could issue them again.
  */
+
 import { type Actor, type CredentialsContext, forbid } from "@bulkhead/api";
+import { createRefusal } from "@bulkhead/core/fleet";
 import {
   allows,
   type Credential,
@@ -33,7 +35,7 @@ export function credentialsService(options: CredentialsOptions): CredentialsCont
     async revoke(actor, id) {
       const missing = {
         missing: `Credential ${id}`,
-        cure: 'It may have been used or expired. List them with "bulkhead credentials".',
+        fix: 'It may have been used or expired. List them with "bulkhead credentials".',
       };
       const credential = (await listCredentials(options)).find((each) => each.id === id);
       if (!credential) return missing;
@@ -118,14 +120,13 @@ export async function admitIssuer(
       ? { issuerUserId: actor.id, issuerTokenId: null }
       : { issuerUserId: token?.userId ?? null, issuerTokenId: actor.id };
   if (!mayIssue(accounts, issuer, kind))
-    forbid({
-      rule: "B-role",
-      severity: "error",
-      objects: [],
-      message: `The ${credentialKinds[kind].title} was not created`,
-      reason: "Your role or access changed during the request.",
-      cure: "Ask an admin.",
-    });
+    forbid(
+      createRefusal("B-role", [], {
+        message: `The ${credentialKinds[kind].title} was not created`,
+        reason: "Your role or access changed during the request.",
+        fix: "Ask an admin.",
+      }),
+    );
   return { issuer, accessEndsAt: token?.expiresAt ?? Number.POSITIVE_INFINITY };
 }
 

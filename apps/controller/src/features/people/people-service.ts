@@ -130,23 +130,18 @@ function inviteeOf(credential: Credential): PersonView[] {
 }
 
 async function refuseInvitation({ db }: PeopleServiceOptions, email: string): Promise<Refusal | null> {
-  const common = { severity: "error" as const, objects: [] };
   if ((await db.people.count()) === 0)
-    return {
-      ...common,
-      rule: "B-no-admin",
+    return createRefusal("B-no-admin", [], {
       message: "This controller has no administrator yet",
       reason: "The first account is created with the setup link, and is an admin.",
-      cure: "Open the setup link from bulkhead server setup-link, then invite others.",
-    };
+      fix: "Open the setup link from bulkhead server setup-link, then invite others.",
+    });
   if (!(await db.people.find(email))) return null;
-  return {
-    ...common,
-    rule: "B-known-person",
+  return createRefusal("B-known-person", [], {
     message: `${email} already has an account`,
     reason: "Each email address can have only one account.",
-    cure: "Change the account's role, or reset its password.",
-  };
+    fix: "Change the account's role, or reset its password.",
+  });
 }
 
 async function makeLink(
@@ -223,7 +218,7 @@ function managedByProvider(email: string): Refusal {
   return createRefusal("B-provider-person", [], {
     message: `${email} uses single sign-on`,
     reason: "The provider manages the password and second factor, and its groups determine the role.",
-    cure: "Change it at the provider, or change the group roles under Settings.",
+    fix: "Change it at the provider, or change the group roles under Settings.",
   });
 }
 
@@ -231,10 +226,10 @@ function lastAdmin(name: string): Refusal {
   return createRefusal("B-last-admin", [], {
     message: `${name} is the last admin of the whole fleet with a local password`,
     reason: "Without one, you could be locked out of managing accounts.",
-    cure: "Make another person an admin first.",
+    fix: "Make another person an admin first.",
   });
 }
 
 function personNotFound(email: string): Missing {
-  return { missing: `A person with the address ${email}`, cure: "To list the accounts, run: bulkhead users" };
+  return { missing: `A person with the address ${email}`, fix: "To list the accounts, run: bulkhead users" };
 }

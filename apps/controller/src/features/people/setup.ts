@@ -147,6 +147,6 @@ function refusedLink(email: string): Refusal {
     message: "The link is not valid",
     reason:
       "Each link works once, expires, and can be revoked. The initial setup link works until the controller restarts.",
-    cure: "Sign in if you have an account. Otherwise ask an admin for a new link. If there is no admin yet, restart the controller and open the link that it prints.",
+    fix: "Sign in if you have an account. Otherwise ask an admin for a new link. If there is no admin yet, restart the controller and open the link that it prints.",
   });
 }

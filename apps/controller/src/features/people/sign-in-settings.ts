@@ -104,6 +104,6 @@ function notSaved(reason: string): Refusal {
   return createRefusal("B-provider", [], {
     message: "The provider was not saved",
     reason,
-    cure: "Check the settings, then save again.",
+    fix: "Check the settings, then save again.",
   });
 }

@@ -55,7 +55,7 @@ export function findDatabase(fleetCache: FleetCache, target: DatabaseTarget): Da
   if (!mscsPairs(fleetCache.applied?.plan).some((pair) => pair.groups.some((group) => isMeant(pair, group))))
     return {
       missing: `Group ${serviceId(target.cluster, target.group)}`,
-      cure: "To list the services, run: bulkhead status",
+      fix: "To list the services, run: bulkhead status",
     };
   return deployedDatabases(fleetCache).find(({ pair, group }) => isMeant(pair, group)) ?? null;
 }
@@ -64,7 +64,7 @@ export function requireDatabase(fleetCache: FleetCache, target: DatabaseTarget):
   return (
     findDatabase(fleetCache, target) ?? {
       missing: `A replicated database in ${serviceId(target.cluster, target.group)}`,
-      cure: "This works only for a resource of type replicatedPostgresql.",
+      fix: "This works only for a resource of type replicatedPostgresql.",
     }
   );
 }

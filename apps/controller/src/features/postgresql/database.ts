@@ -65,7 +65,7 @@ export function findDatabase(sources: Pick<Base, "fleetCache">, target: Database
   return (
     all.find(({ id }) => id === serviceId(cluster, group)) ?? {
       missing: `Replicated PostgreSQL database ${serviceId(cluster, group)}`,
-      cure: known.length > 0 ? `Use one of: ${known.join(", ")}.` : "List the services: bulkhead status",
+      fix: known.length > 0 ? `Use one of: ${known.join(", ")}.` : "List the services: bulkhead status",
     }
   );
 }

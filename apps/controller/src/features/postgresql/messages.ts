@@ -2,7 +2,7 @@
 
 import { defineMessages, formatList, type Refusal, shellWord, withPeriod } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
-import { cureBy } from "@bulkhead/core/problems";
+import { fixBy } from "@bulkhead/core/problems";
 import type { LockHolder } from "../jobs/job-kind.ts";
 
 export const say = defineMessages({
@@ -43,34 +43,34 @@ export const say = defineMessages({
   unchecked: (id: string, node: string, why: string) => ({
     message: `${node} could not check the changes to ${id}`,
     reason: withPeriod(why),
-    cure: "Plan again once the node can answer. If you apply this plan, a change that stops the server is rolled back.",
+    fix: "Plan again once the node can answer. If you apply this plan, a change that stops the server is rolled back.",
   }),
   finding: (id: string, nodes: string[], { message, fix }: { message: string; fix: string }) => ({
     message: `${id}: ${message.replace(/\.$/, "")}`,
     reason: `PostgreSQL on ${formatList(nodes)} has checked the change.`,
-    cure: fix,
+    fix,
   }),
   busy: (id: string, holder: LockHolder | null) => ({
     message: `${id} is busy with ${holder ? `job ${shortHash(holder.id)} by ${holder.by}` : "another job"}`,
     reason: "That job may stop or replace the database.",
-    cure: "Wait for it to finish, and try again.",
+    fix: "Wait for it to finish, and try again.",
   }),
   "old-agent": (id: string, node: string) => ({
     message: `The agent on ${node} is too old to restart ${id}`,
     reason: "Both nodes' agents take part in a restart.",
-    ...cureBy("Update the agent", { kind: "updateAgent", node }),
+    ...fixBy("Update the agent", { kind: "updateAgent", node }),
   }),
   "no-primary": (id: string) => ({
     message: `${id} has no primary`,
     reason: "It is offline, is following a source, or is not reporting.",
-    cure: "Try again once it takes writes.",
+    fix: "Try again once it takes writes.",
   }),
   "not-created": (id: string, name: string, { why, isUnknown }: { why: string; isUnknown: boolean }) => ({
     message: isUnknown
       ? `It is unknown whether ${name} was created in ${id}`
       : `${name} was not created in ${id}`,
     reason: withPeriod(why),
-    cure: isUnknown
+    fix: isUnknown
       ? "If the user exists, set its password with psql. Otherwise try again."
       : "Fix the cause or choose another name, and try again.",
   }),

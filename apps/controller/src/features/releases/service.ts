@@ -45,7 +45,7 @@ async function plan(options: ReleaseOptions, request: ReleaseRequest): Promise<R
   const names = clusters.map(({ cluster }) => cluster);
   const cluster = findName(names, request.cluster);
   if (cluster === null)
-    return { missing: `WLBS cluster ${request.cluster}`, cure: `Available: ${formatList(names) || "none"}.` };
+    return { missing: `WLBS cluster ${request.cluster}`, fix: `Available: ${formatList(names) || "none"}.` };
   const holder = options.runner.lockHolder({ clusters: [cluster], nodes: [] });
   return await planNow(options, { ...request, cluster }, holder && jobLabel(holder));
 }

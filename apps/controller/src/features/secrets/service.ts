@@ -1,8 +1,7 @@
 /** The `secrets` part of the API context. */
 
 import type { Actor, SecretName, SecretsContext, SecretView } from "@bulkhead/api";
-import type { Refusal } from "@bulkhead/core/fleet";
-import { compareNames, createRefusal } from "@bulkhead/core/fleet";
+import { compareNames, createRefusal, type Refusal } from "@bulkhead/core/fleet";
 import type { Db, SecretRow } from "@bulkhead/db";
 import type { Clock, SerialQueue } from "@bulkhead/runtime";
 import { type AuditEntry, eventBy, refusalDetail } from "../../base/audit-events.ts";
@@ -60,7 +59,7 @@ export function secretsService({
         if (!find(secret))
           return {
             missing: `Secret ${name} of ${cluster ?? "the fleet"}`,
-            cure: "To list the secrets, run: bulkhead secrets list",
+            fix: "To list the secrets, run: bulkhead secrets list",
           };
         const action = "secret.remove";
         const users = namedSecrets.usesOf(secret).map((use) => use.cluster);
@@ -86,6 +85,6 @@ function inUse(name: string, clusters: readonly string[]): Refusal {
   return createRefusal("B-secret-in-use", [], {
     message: `Secret ${name} is deployed in ${clusters.join(", ")}`,
     reason: "Without it, these nodes could not get another policy.",
-    cure: "Remove its references from the fleet file and apply that first.",
+    fix: "Remove its references from the fleet file and apply that first.",
   });
 }

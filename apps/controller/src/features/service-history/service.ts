@@ -52,7 +52,7 @@ export function historyService(options: HistoryServiceOptions): HistoryContext {
     async (reader: Reader, query: ServiceQuery): Promise<T | Missing> => {
       const service = visibleTo(reader).find(({ id }) => isSameName(id, query.service));
       if (!service)
-        return { missing: `Service ${query.service}`, cure: "To list services, run: bulkhead availability" };
+        return { missing: `Service ${query.service}`, fix: "To list services, run: bulkhead availability" };
       const now = clock.nowMs();
       const clamp = (at: number) => Math.min(Math.max(at, now - historyRetention.allMs), now);
       return await read(service, { from: clamp(query.from), to: clamp(query.to ?? now) });
@@ -98,7 +98,7 @@ export function historyService(options: HistoryServiceOptions): HistoryContext {
       const node = options.fleetCache.nodes.find((row) => isSameName(row.name, name));
       return node && seesNode(reader, options, node.name)
         ? await readUsage(options, { nodes: [node.name], service: "" }, from)
-        : { missing: `Node or service ${name}`, cure: "To list them, run: bulkhead status" };
+        : { missing: `Node or service ${name}`, fix: "To list them, run: bulkhead status" };
     },
     outsideChecks: (reader, { service }) =>
       aboutService(async ({ id }) => attemptViews(seenBy(reader, options, options.attempts(id))))(reader, {

@@ -27,7 +27,7 @@ export function chosenNodes(fleet: FleetSnapshot, names: readonly string[]): str
     return {
       missing: `Node, cluster or pair ${unknown}`,
       similar: closestNames(known, unknown),
-      cure: "To list them, run: bulkhead nodes",
+      fix: "To list them, run: bulkhead nodes",
     };
   const chosen = choices.filter(
     ({ name }) => names.length === 0 || names.some((each) => isSameName(each, name)),

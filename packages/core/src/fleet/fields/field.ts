@@ -43,7 +43,7 @@ export type FieldKind =
   | "never";
 
 /** An error in a written value. `path` leads from that value to the invalid part. */
-export type FieldError = { message: string; cure?: string } & (
+export type FieldError = { message: string; fix?: string } & (
   | { path?: never; about?: never }
   /** An error at a member depends on more than that member's value, so `about` has its code and those other values. */
   | { path: (string | number)[]; about: string[] }

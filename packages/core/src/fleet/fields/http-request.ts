@@ -112,15 +112,15 @@ export function httpExpectationOf(
 
 function checkStatus(status: string | number): FieldError[] {
   if (statusRange(status) !== null) return [];
-  const cure = "Write one code from 100 to 599, or a range such as 200-399.";
-  return [{ message: "status is not an HTTP status code or range", cure }];
+  const fix = "Write one code from 100 to 599, or a range such as 200-399.";
+  return [{ message: "status is not an HTTP status code or range", fix }];
 }
 
 export function checkServerName({ authority, serverName, host }: TlsNames): FieldError[] {
   if (authority === "any" || serverNameOf(serverName ?? null, host ?? null) !== null) return [];
-  const cure = "Set serverName to the name on the certificate.";
+  const fix = "Set serverName to the name on the certificate.";
   const message = "a server name is required to verify the certificate";
-  return [{ path: ["serverName"], about: ["missing"], message, cure }];
+  return [{ path: ["serverName"], about: ["missing"], message, fix }];
 }
 
 /** The first and last status code, or null if the value is not a range within 100-599. */

@@ -56,8 +56,8 @@ function checkTimes({
   maxPauseS = usual.maxPauseS,
 }: Partial<PoolSettings>): FieldError[] {
   if (finishS < maxPauseS) return [];
-  const cure = `Set maxPauseS to more than finishS (${finishS}).`;
-  return [{ message: "the pause could be over before the move begins", cure }];
+  const fix = `Set maxPauseS to more than finishS (${finishS}).`;
+  return [{ message: "the pause could be over before the move begins", fix }];
 }
 
 export const pgbouncerField = {

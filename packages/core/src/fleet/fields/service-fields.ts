@@ -108,7 +108,7 @@ export type OutsideSettings = IntentOf<typeof outsideFields>;
 function checkOneRequest(written: Record<string, unknown>): FieldError[] {
   if (requestFields.filter(({ name }) => written[name] !== undefined).length <= 1) return [];
   return [
-    { message: "an outside check makes only one request", cure: "Keep one of http, https and postgresql." },
+    { message: "an outside check makes only one request", fix: "Keep one of http, https and postgresql." },
   ];
 }
 

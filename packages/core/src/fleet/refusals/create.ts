@@ -7,5 +7,13 @@ export type Objects = [ObjectRef["kind"], string][];
 
 export function createRefusal(rule: RefusalCode, named: Objects | ObjectRef[], words: RefusalText): Refusal {
   const objects = named.map((one) => (Array.isArray(one) ? { kind: one[0], name: one[1] } : one));
-  return { rule, severity: "error", objects, ...words };
+  const { message, reason, fix, repair, ...rest } = words;
+  return { rule, severity: "error", objects, message, reason, cure: fix, ...(repair && { repair }), ...rest };
 }
+
+/** A warning is shown with a plan, but does not block it. */
+export function createWarning(rule: RefusalCode, named: Objects | ObjectRef[], words: RefusalText): Refusal {
+  return { ...createRefusal(rule, named, words), severity: "warn" };
+}
+
+export const withFix = (refusal: Refusal, fix: string): Refusal => ({ ...refusal, cure: fix });

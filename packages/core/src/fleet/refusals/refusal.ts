@@ -1,9 +1,10 @@
 /**
  * A refusal is a value with the violated rule, the objects involved, a reason and a fix. The API, CLI, console and agent all show
- * the same text, so it is written once, by the rule that refuses.
+ * the same text, so it is written once, by the rule that refuses. The API, the link and stored rows call the fix `cure`, and
+ * `createRefusal` writes that key.
  */
 import * as z from "zod";
-import type { Repair } from "../../fixes/fix.ts";
+import type { Repair, WrittenFix } from "../../fixes/fix.ts";
 import { rows, sentence } from "../schema-parts.ts";
 import type { Service } from "../service.ts";
 
@@ -68,4 +69,4 @@ export interface Refusal extends z.infer<typeof refusal> {
   column?: number;
 }
 
-export type RefusalText = Pick<Refusal, "message" | "reason" | "cure" | "repair" | "mentions" | "about">;
+export type RefusalText = Pick<Refusal, "message" | "reason" | "mentions" | "about"> & WrittenFix;

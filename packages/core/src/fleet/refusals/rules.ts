@@ -5,7 +5,7 @@
 
 import type { Service } from "../service.ts";
 import { defineMessages, type Message, render } from "../text/message.ts";
-import { createRefusal, type Objects } from "./create.ts";
+import { createRefusal, type Objects, withFix } from "./create.ts";
 import type { Refusal } from "./refusal.ts";
 
 const kb223157 = "KB Q223157";
@@ -41,7 +41,7 @@ export const wallRefusal = defineMessages({
     return createRefusal("R1", objects, {
       message: `Node ${node} is in both WLBS cluster ${cluster} and MSCS pair ${pair}; the two services must be on different nodes`,
       reason: `${kb223157}: both services configure the node's network and neither is aware of the other, so running both on one node is not supported.`,
-      cure: `Keep ${node} in the tier where it runs now, and use another machine for the new role.`,
+      fix: `Keep ${node} in the tier where it runs now, and use another machine for the new role.`,
     });
   },
   "same-machine": (node: string, otherNode: string) => {
@@ -49,7 +49,7 @@ export const wallRefusal = defineMessages({
     return createRefusal("R2", objects, {
       message: `Nodes ${node} and ${otherNode} are the same machine`,
       reason: `Machines are identified by /etc/machine-id, not by name. One machine with two names would bypass the rule that the two services never share a node (${kb223157}).`,
-      cure: `If one is a clone of the other, give the clone a new machine ID (rm -f /etc/machine-id /var/lib/dbus/machine-id; systemd-machine-id-setup) and enroll it again. Otherwise use only the older name.`,
+      fix: `If one is a clone of the other, give the clone a new machine ID (rm -f /etc/machine-id /var/lib/dbus/machine-id; systemd-machine-id-setup) and enroll it again. Otherwise use only the older name.`,
     });
   },
   /** The daemon of `seen` is enabled or running on the machine, even if Bulkhead did not start it. */
@@ -57,7 +57,7 @@ export const wallRefusal = defineMessages({
     createRefusal("R3", [["node", node]], {
       message: `Node ${node} is assigned to ${service.toUpperCase()}, but ${seen === "mscs" ? "Corosync or Pacemaker (MSCS)" : "the WLBS data plane"} is enabled or running on it`,
       reason: `Each service would change the addresses that the other manages (${kb223157}, event 4096).`,
-      cure:
+      fix:
         seen === "mscs"
           ? `If Pacemaker runs resources on ${node}, leave it running and use another machine as the front host. ${unusedPacemakerFix(node)}`
           : `If ${node} serves clients as a front host, use another machine for the pair. If it has just been released, wait until it reports no service.`,
@@ -70,22 +70,21 @@ export const wallRefusal = defineMessages({
     return createRefusal("R4", objects, {
       message: `MSCS address ${address} of ${render(owner)} equals the virtual IP of WLBS cluster ${cluster}`,
       reason: `${kb223157}: MSCS must not use a WLBS virtual IP. Every front host already has that address, and a failover would add it to yet another machine.`,
-      cure: undoAddressFix,
+      fix: undoAddressFix,
     });
   },
   "address-taken": (address: string, owner: Message, otherOwner: Message) =>
     createRefusal("R5", [["address", address]], {
       message: `Address ${address} of ${render(owner)} is already the address of ${render(otherOwner)}`,
       reason: `A floating address moves between nodes. If another machine also has it, two machines answer for the same address (based on ${kb223157}).`,
-      cure: undoAddressFix,
+      fix: undoAddressFix,
     }),
   /** R4 or R5 for an address found on a node. The fix is on the machine, which is listed so that the console's map can point to it. */
   "stray-address": (conflict: Message<Refusal>, address: string, node: string): Refusal => {
     const found = render(conflict);
-    return {
-      ...found,
-      objects: [...found.objects, { kind: "node", name: node }],
-      cure: `Remove ${address} from ${node} (ip addr shows the interface). If ${node} has no other address in that network, add a free one first.`,
-    };
+    return withFix(
+      { ...found, objects: [...found.objects, { kind: "node", name: node }] },
+      `Remove ${address} from ${node} (ip addr shows the interface). If ${node} has no other address in that network, add a free one first.`,
+    );
   },
 });

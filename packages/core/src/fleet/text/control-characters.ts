@@ -38,7 +38,7 @@ export interface ControlCharacter {
   /** A tab or line break, which may be intentional. */
   isWhitespace: boolean;
   reason: string;
-  cure: string;
+  fix: string;
 }
 
 /** The most serious control character in a value, or null. Never quotes the value, which may be a password. */
@@ -52,7 +52,7 @@ export function controlCharacterIn(value: string): ControlCharacter | null {
     name,
     isWhitespace: illegal === undefined,
     reason: `In double quotes, YAML reads ${letter ? `\\${letter} as ${name}` : "\\x and \\u as character codes"}.`,
-    cure: `${backslashFix} If you pasted the character, delete it.`,
+    fix: `${backslashFix} If you pasted the character, delete it.`,
   };
 }
 

@@ -91,7 +91,7 @@ function checkNames({ name, hosts = [], files }: ImportRequest): void {
     name === undefined ? null : nameProblem("cluster", name),
     ...[...hosts, ...files.flatMap(({ host }) => host ?? [])].map((host) => nameProblem("node", host)),
   ].find(Boolean);
-  if (problem) throw new ImportError(null, `${problem.message}. ${problem.cure}`);
+  if (problem) throw new ImportError(null, `${problem.message}. ${problem.fix}`);
 }
 
 const addressesOf = (units: readonly Unit[]): string[] =>

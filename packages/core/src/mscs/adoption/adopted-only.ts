@@ -16,7 +16,7 @@ export function checkAdoptedOnly({ engine, keepSettings, groups }: WrittenPair):
         path: ["keepSettings"],
         about: ["not-adopted"],
         message: "keepSettings is only for a pair with engine: adopted",
-        cure: "Remove it.",
+        fix: "Remove it.",
       },
     ];
   // The flag also keeps such names from agents that would misread them.

@@ -177,19 +177,19 @@ const backupFields = [
 ] as const satisfies readonly Field[];
 
 const say = defineMessages({
-  "no-command": () => ({ message: "args has no effect without a command", cure: "Add the command." }),
-  "two-sources": () => ({ message: "a backup has only one source", cure: "Keep either stanza or command." }),
+  "no-command": () => ({ message: "args has no effect without a command", fix: "Add the command." }),
+  "two-sources": () => ({ message: "a backup has only one source", fix: "Keep either stanza or command." }),
   "no-machine": (field: string) => ({
     message: `${field} has no effect without a machine`,
-    cure: "Name the machine that takes the backups, such as the pair's witness.",
+    fix: "Name the machine that takes the backups, such as the pair's witness.",
   }),
   "no-key": () => ({
     message: "backups need an encryptionKey",
-    cure: "Name a secret, or let bulkhead database backup set them up.",
+    fix: "Name a secret, or let bulkhead database backup set them up.",
   }),
   "own-tool": () => ({
     message: "command and user are for your own backup tool",
-    cure: "Remove either them or machine.",
+    fix: "Remove either them or machine.",
   }),
 });
 

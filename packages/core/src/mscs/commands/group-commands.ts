@@ -18,42 +18,42 @@ const say = defineMessages({
   ownerless: (pair: string, service: string) => ({
     message: `Group ${service} runs on both nodes`,
     reason: "It has no owner, so there is nothing to move.",
-    cure: `To stop it on one node, drain that node: bulkhead mscs pause ${shellWord(pair)}:NODE --drain.`,
+    fix: `To stop it on one node, drain that node: bulkhead mscs pause ${shellWord(pair)}:NODE --drain.`,
   }),
   "no-preferred-owner": (service: string) => ({
     message: `Group ${service} has no preferred owner`,
     reason: "A group can only move back to its first preferred owner.",
-    cure: `Move it to a specific node, or set preferredOwners for ${service} in the fleet file.`,
+    fix: `Move it to a specific node, or set preferredOwners for ${service} in the fleet file.`,
   }),
   "no-destination": (service: string, owner: string | null) => ({
     message: `Cannot determine where to move group ${service}`,
     reason: owner === null ? "It has no current owner." : `Its owner ${owner} is not in the policy.`,
-    cure: "Specify the node, or bring the group online first.",
+    fix: "Specify the node, or bring the group online first.",
   }),
   "unknown-destination": (pair: string, node: string, nodes: readonly string[]) => ({
     message: `${node} is not a node of pair ${pair}`,
     reason: `Its nodes are ${nodes.join(", ")}.`,
-    cure: "Specify one of these.",
+    fix: "Specify one of these.",
   }),
   "destination-not-up": (node: string, state: string) => ({
     message: `${node} is ${state}`,
     reason: "A group can only move to a node that is up.",
-    cure: state === "paused" ? `Resume ${node} first.` : `Bring ${node} back first.`,
+    fix: state === "paused" ? `Resume ${node} first.` : `Bring ${node} back first.`,
   }),
   "group-offline": (service: string) => ({
     message: `Group ${service} is not online`,
     reason: "An offline group has no owner, so there is nothing to move.",
-    cure: `Bring ${service} online. It starts on its preferred owner.`,
+    fix: `Bring ${service} online. It starts on its preferred owner.`,
   }),
   "not-possible-owner": (service: string, { name, possibleOwners }: MscsResource, node: string) => ({
     message: `Resource ${name} of ${service} is not allowed to run on ${node}`,
     reason: `Its possible owners are ${possibleOwners.join(", ")}, and a group moves as a whole.`,
-    cure: `Add ${node} to possibleOwners of ${name} in the fleet file, or leave the group where it is.`,
+    fix: `Add ${node} to possibleOwners of ${name} in the fleet file, or leave the group where it is.`,
   }),
   "would-fail-back": (service: string, node: string) => ({
     message: `Group ${service} fails back immediately, so it would not stay on ${node}`,
     reason: "Pacemaker would move it straight back to its preferred owner, interrupting clients twice.",
-    cure: `Disable failback.allow for ${service} or set a failback window, apply the change, and try again.`,
+    fix: `Disable failback.allow for ${service} or set a failback window, apply the change, and try again.`,
   }),
   "tied-group-refused": (service: string, tied: string, refusal: CommandRefusal) => {
     const text = render(refusal);
@@ -62,7 +62,7 @@ const say = defineMessages({
   "resource-not-online": (resource: string, state: string) => ({
     message: `Resource ${resource} is ${state}`,
     reason: "A failure can only be simulated on a resource that is online.",
-    cure: "Bring it online first.",
+    fix: "Bring it online first.",
   }),
   "goes-offline": ({ policy: { cluster }, order }: ConsequenceContext, dependents: readonly string[]) => {
     const { kind, name } = order.object;

@@ -17,42 +17,42 @@ const say = defineMessages({
   "wrong-kind": ({ verb, object }: PairCommand, kinds: readonly string[]) => ({
     message: `${verb} does not apply to a ${object.kind}`,
     reason: `This command applies only to a ${kinds.join(" or a ")}.`,
-    cure: `Specify a ${kinds.join(" or a ")}.`,
+    fix: `Specify a ${kinds.join(" or a ")}.`,
   }),
   "unknown-mode": ({ verb, mode }: PairCommand, modes: readonly string[]) => ({
     message: `${verb} has no mode ${mode ?? "null"}`,
     reason: `Valid modes: ${modes.join(", ")}.`,
-    cure: `Omit the mode to use ${modes[0] ?? "the default"}.`,
+    fix: `Omit the mode to use ${modes[0] ?? "the default"}.`,
   }),
   "unknown-object": (pair: string, { kind, name }: PairCommand["object"], known: readonly string[]) => ({
     message: `Pair ${pair} has no ${kind} ${name}`,
     reason: `It has ${known.length === 0 ? "none" : known.join(", ")}.`,
-    cure: "Specify one of these. Write a resource as group/resource.",
+    fix: "Specify one of these. Write a resource as group/resource.",
   }),
   "other-pair": (pair: string, given: string) => ({
     message: `This node is not in a pair named ${given}`,
     reason: `It belongs to ${pair}.`,
-    cure: `Specify ${pair} as the pair.`,
+    fix: `Specify ${pair} as the pair.`,
   }),
   "group-not-applied": (pair: string, group: string) => ({
     message: `Group ${group} is in the policy of pair ${pair}, but not in its Pacemaker configuration`,
     reason: "The policy has not been applied yet, or the group was removed manually.",
-    cure: `Run "revert" on the pair, or apply the fleet file again.`,
+    fix: `Run "revert" on the pair, or apply the fleet file again.`,
   }),
   "pacemaker-down": (pair: string, error: string) => ({
     message: `Pacemaker is not responding on this node of pair ${pair}`,
     reason: error,
-    cure: "Run the command on the other node, or start Pacemaker here (systemctl start pacemaker).",
+    fix: "Run the command on the other node, or start Pacemaker here (systemctl start pacemaker).",
   }),
   "in-maintenance": (pair: string) => ({
     message: `Pair ${pair} is in maintenance, so Pacemaker will not run commands`,
     reason: "During maintenance, resources are not monitored.",
-    cure: `Run "maintenance off" first.`,
+    fix: `Run "maintenance off" first.`,
   }),
   "no-quorum": (pair: string) => ({
     message: `Pair ${pair} has no quorum on this node`,
     reason: "Without a majority of the votes, Pacemaker stops all groups and starts none.",
-    cure: 'Bring the other node or the witness back first. If the other node is powered off and stays off, "confirm-off" forces quorum.',
+    fix: 'Bring the other node or the witness back first. If the other node is powered off and stays off, "confirm-off" forces quorum.',
   }),
 });
 

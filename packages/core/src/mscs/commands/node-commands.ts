@@ -11,17 +11,17 @@ const say = defineMessages({
   "pair-adopted": (pair: string, verb: string) => ({
     message: `Pair ${pair} was adopted, so ${verb} is not available`,
     reason: "Bulkhead does not manage the membership of an adopted pair.",
-    cure: "Use the tool that set up the pair.",
+    fix: "Use the tool that set up the pair.",
   }),
   "last-node": (node: string, peer: string | undefined) => ({
     message: `${node} cannot leave the pair while ${peer ?? "the other node"} is not up`,
     reason: "One node must remain to run the groups.",
-    cure: `Bring ${peer ?? "the other node"} up first.`,
+    fix: `Bring ${peer ?? "the other node"} up first.`,
   }),
   "not-lost": (node: string, state: string) => ({
     message: `${node} is ${state}, so there is no need to confirm that it is off`,
     reason: "Confirmation is needed only when a node is lost and could not be fenced.",
-    cure:
+    fix:
       state === "down"
         ? "No action is needed. The pair continues automatically."
         : `To shut down ${node} cleanly, pause it with "drain" first.`,
@@ -29,17 +29,17 @@ const say = defineMessages({
   "still-running": (node: string, survivor: string | null) => ({
     message: `${node} is not off: Pacemaker is running there`,
     reason: "Forcing quorum requires you to confirm that the missing node is off.",
-    cure: `If ${survivor} is powered off, specify ${survivor} instead.`,
+    fix: `If ${survivor} is powered off, specify ${survivor} instead.`,
   }),
   "agent-too-old": (node: string, survivor: string | null) => ({
     message: `The agent on ${survivor} cannot force quorum`,
     reason: "This agent version does not support it.",
-    cure: `Update the agent on ${survivor}, or bring ${node} or the witness back.`,
+    fix: `Update the agent on ${survivor}, or bring ${node} or the witness back.`,
   }),
   outvoted: (node: string, survivor: string | null) => ({
     message: `${node} is not off: the witness is voting for it`,
     reason: `${node} has quorum and may be running the groups. Both nodes would write to the same disks.`,
-    cure: `Repair the network between ${survivor} and ${node}.`,
+    fix: `Repair the network between ${survivor} and ${node}.`,
   }),
   "leaves-pair": (context: ConsequenceContext) =>
     `${context.order.object.name} leaves the pair. ${peerName(context)} then runs alone, and no node can take over if it fails.`,

@@ -1,5 +1,5 @@
 /** `promote` and `recopy`: the decisions about replicated PostgreSQL that only an admin can make. */
-import { cureBy, cureWith } from "../../fixes/fix.ts";
+import { fixBy, fixWith } from "../../fixes/fix.ts";
 import { defineMessages } from "../../fleet/index.ts";
 import { instanceOn } from "../live/instances.ts";
 import type { ClusterView, InstanceView } from "../live/view.ts";
@@ -12,52 +12,52 @@ const say = defineMessages({
   "not-replicated": ({ verb, object }: PairCommand) => ({
     message: `${verb} does not apply to ${object.name}`,
     reason: "This command applies only to a resource of type replicatedPostgresql.",
-    cure: "Specify such a resource.",
+    fix: "Specify such a resource.",
   }),
   "resource-offline": (cluster: string, command: PairCommand) => ({
     message: `${command.object.name} is offline`,
     reason: "Neither node runs it.",
-    ...cureWith`${{ kind: "group", verb: "online", cluster, group: namesOf(command).group }} first.`,
+    ...fixWith`${{ kind: "group", verb: "online", cluster, group: namesOf(command).group }} first.`,
   }),
   "has-primary": (cluster: string, command: PairCommand, primary: string) => ({
     message: `${command.object.name} already has a primary, on ${primary}`,
     reason: "A forced promotion is only for a database that has none.",
-    ...cureWith`To switch over without losing data, ${{ kind: "group", verb: "move", cluster, group: namesOf(command).group }}.`,
+    ...fixWith`To switch over without losing data, ${{ kind: "group", verb: "move", cluster, group: namesOf(command).group }}.`,
   }),
   "not-fenced": (cluster: string, node: string) => ({
     message: `${node} has not been fenced`,
     reason: "It may still be the primary.",
-    ...cureWith`If it is powered off, ${{ kind: "node", verb: "confirmOff", cluster, node }}.`,
+    ...fixWith`If it is powered off, ${{ kind: "node", verb: "confirmOff", cluster, node }}.`,
   }),
   "no-candidate": (resource: string) => ({
     message: `Cannot determine which node to promote for ${resource}`,
     reason: "Either both nodes or neither could be promoted by force.",
-    cure: "Specify the node with --to.",
+    fix: "Specify the node with --to.",
   }),
   "needs-no-force": (cluster: string, resource: string, { node }: InstanceView) => ({
     message: `${node} has every commit of ${resource}`,
     reason: "It is promoted automatically as soon as the rest of the group can run there.",
-    ...cureBy("See what prevents that", { kind: "show", what: "pair", name: cluster }),
+    ...fixBy("See what prevents that", { kind: "show", what: "pair", name: cluster }),
   }),
   "no-copy": (cluster: string, resource: string, { node, needs }: InstanceView) => ({
     message: `${node} has no copy of ${resource} that could be promoted`,
     reason: needs ?? "The resource is not running there, or has only just started.",
-    ...cureBy("See its state", { kind: "show", what: "pair", name: cluster }),
+    ...fixBy("See its state", { kind: "show", what: "pair", name: cluster }),
   }),
   "no-primary": (cluster: string, resource: string) => ({
     message: `${resource} has no primary to copy`,
     reason: "A replica is copied from the running primary.",
-    ...cureBy("See what it needs", { kind: "show", what: "pair", name: cluster }),
+    ...fixBy("See what it needs", { kind: "show", what: "pair", name: cluster }),
   }),
   "is-primary": (resource: string, node: string) => ({
     message: `${node} is the primary of ${resource}`,
     reason: "Only the replica can be copied again.",
-    cure: "Omit the node.",
+    fix: "Omit the node.",
   }),
   "replica-not-up": ({ to }: PairCommand, state: string) => ({
     message: `${to} is ${state}`,
     reason: "The copy is made by that node.",
-    cure: `${state === "paused" ? "Resume it" : "Bring it back"} first.`,
+    fix: `${state === "paused" ? "Resume it" : "Bring it back"} first.`,
   }),
   "loses-commits": ({ view, order }: ConsequenceContext) =>
     `${promotionLoss(view, order)} ${order.to ?? "The replica"} becomes the primary. The other node's data is kept in another directory when it rejoins.`,

@@ -1,5 +1,5 @@
 /** Refuses moves and drains that would hand a group to a node that cannot serve it now. */
-import { cureBy } from "../../fixes/fix.ts";
+import { fixBy } from "../../fixes/fix.ts";
 import { defineMessages, serviceId } from "../../fleet/index.ts";
 import { firstObstacle } from "../checks/catalog.ts";
 import type { Takeover, TakeoverObstacle } from "../checks/takeover.ts";
@@ -15,18 +15,18 @@ const say = defineMessages({
   "cannot-take-over": ({ pair, group, node }: Takeover, { cause, fix, repair }: TakeoverObstacle) => ({
     message: `${node} cannot take over ${serviceId(pair, group.name)} now: ${cause}`,
     reason: `The group keeps running on ${group.owner}.`,
-    cure: `${fix}.`,
+    fix: `${fix}.`,
     ...(repair && { repair }),
   }),
   "commits-would-wait": (pair: string, group: string, drained: string) => ({
     message: `Commits to ${serviceId(pair, group)} would wait for as long as ${drained} is drained`,
     reason: "In strict mode, every commit needs both nodes.",
-    ...cureBy("Remove strict from the fleet file, or take the group offline first", takeOffline(pair, group)),
+    ...fixBy("Remove strict from the fleet file, or take the group offline first", takeOffline(pair, group)),
   }),
   "last-copy": ({ pair, group, node }: Takeover, { cause, fix }: TakeoverObstacle, drained: string) => ({
     message: `${drained} has the only working copy of ${serviceId(pair, group.name)}: ${cause}`,
     reason: `${node} cannot take over, so ${serviceId(pair, group.name)} would stop.`,
-    ...cureBy(`${fix}. To continue anyway, take the group offline first`, takeOffline(pair, group.name)),
+    ...fixBy(`${fix}. To continue anyway, take the group offline first`, takeOffline(pair, group.name)),
   }),
 });
 

@@ -20,27 +20,27 @@ const lastCommit = ({ lastCommitAt }: Follower): string =>
 const say = defineMessages({
   "no-follower": () => ({
     reason: "Neither node has a running copy of the source.",
-    cure: "Wait until the copy is complete. bulkhead problems shows what keeps it from finishing.",
+    fix: "Wait until the copy is complete. bulkhead problems shows what keeps it from finishing.",
   }),
   "source-writable": (hosts: string[]) => ({
     reason: `The source on ${formatList(hosts)} still takes writes.`,
-    cure: "Once you are ready to move its clients, stop PostgreSQL there, and keep it from starting again.",
+    fix: "Once you are ready to move its clients, stop PostgreSQL there, and keep it from starting again.",
   }),
   "source-listening": (hosts: string[]) => ({
     reason: `A server still answers on ${formatList(hosts)}, and could become the source's primary.`,
-    cure: `If nothing else needs that server, stop PostgreSQL there. ${lost}`,
+    fix: `If nothing else needs that server, stop PostgreSQL there. ${lost}`,
   }),
   "source-silent": (hosts: string[], best: Follower) => ({
     reason: `${formatList(hosts)} cannot be reached, so the source may still take writes.${best.hasShutdown ? ` ${best.node} has all its WAL up to a clean shutdown.` : ""}`,
-    cure: `Restore the network. ${lost}`,
+    fix: `Restore the network. ${lost}`,
   }),
   "wal-missing": (best: Follower) => ({
     reason: `${best.node} has not received a clean shutdown of the source, so it may lack commits.${lastCommit(best)}`,
-    cure: `Start the source. Once the pair has caught up, stop the source cleanly. ${lost}`,
+    fix: `Start the source. Once the pair has caught up, stop the source cleanly. ${lost}`,
   }),
   "node-missing": (nodes: string[]) => ({
     reason: `${formatList(nodes)} is not following, so the database would have no replica. If an earlier cutover has promoted it, it may also have newer commits.`,
-    cure: `Wait until both nodes follow the source. ${lost}`,
+    fix: `Wait until both nodes follow the source. ${lost}`,
   }),
 });
 

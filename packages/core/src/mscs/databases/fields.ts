@@ -34,9 +34,7 @@ export const secretOnly = {
 function checkSettings(written: Record<string, unknown>): FieldError[] {
   const names = Object.keys(written);
   return names.flatMap((name, index): FieldError[] => {
-    const error = (message: string, cure: string): FieldError[] => [
-      { message, cure, path: [name], about: [] },
-    ];
+    const error = (message: string, fix: string): FieldError[] => [{ message, fix, path: [name], about: [] }];
     if (!settingNamePattern.test(name))
       return error(
         `${name} is not the name of a setting`,
@@ -53,8 +51,8 @@ function checkSettings(written: Record<string, unknown>): FieldError[] {
 function checkClients(lines: readonly string[]): FieldError[] {
   return lines.flatMap((line, index) => {
     const rule = readClientRule(line);
-    const cure = "For example: host app app 10.0.0.0/24 scram-sha-256";
-    return typeof rule === "string" ? [{ message: rule, cure, path: [index], about: [] }] : [];
+    const fix = "For example: host app app 10.0.0.0/24 scram-sha-256";
+    return typeof rule === "string" ? [{ message: rule, fix, path: [index], about: [] }] : [];
   });
 }
 

@@ -86,13 +86,13 @@ export const fencingFields = [
 const say = defineMessages({
   "unused-device": () => ({
     message: "watchdogDevice has no effect without watchdog: true",
-    cure: "Set watchdog: true, or remove it.",
+    fix: "Set watchdog: true, or remove it.",
     path: ["watchdogDevice"],
     about: ["no-watchdog"],
   }),
   "no-agent": (hasWatchdog: boolean) => ({
     message: "agent is missing",
-    cure: hasWatchdog
+    fix: hasWatchdog
       ? "Name the first fence device, for example agent: fence_ipmilan."
       : "Add a fence agent, for example agent: fence_ipmilan, or set watchdog: true.",
   }),

@@ -34,13 +34,13 @@ const say = defineMessages({
       message: `Resource ${resource} of group ${group} depends on ${missing}, which is not a resource of that group`,
       reason:
         "A group moves as a unit, so a resource can only depend on resources in the same group (KB 171791).",
-      cure: `Add a resource ${missing} to group ${group}, or remove ${missing} from dependsOn of ${resource}.`,
+      fix: `Add a resource ${missing} to group ${group}, or remove ${missing} from dependsOn of ${resource}.`,
     }),
   "dependency-cycle": (group: string, cycle: readonly string[]) =>
     createRefusal("R26", objectsOf(group, cycle), {
       message: `The resources of group ${group} have a circular dependency: ${[...cycle, cycle[0]].join(" -> ")}`,
       reason: "Dependencies start first, so none of these could ever be started (KB 171791).",
-      cure: "Remove one of these dependencies.",
+      fix: "Remove one of these dependencies.",
     }),
 });
 

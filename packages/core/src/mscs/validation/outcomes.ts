@@ -8,8 +8,8 @@ export type Outcome = Message<TestResult>;
 export const passed = (found: string): TestResult => ({ result: "pass", found, cure: null });
 
 /** `found` has a sentence for each fault. If the test can find several things, `about` has the values that tell which. */
-export function failed(found: string | string[], cure: string, about: string[] = []): TestResult {
-  return { result: "fail", found: [...new Set([found].flat())].join("\n"), cure, about };
+export function failed(found: string | string[], fix: string, about: string[] = []): TestResult {
+  return { result: "fail", found: [...new Set([found].flat())].join("\n"), cure: fix, about };
 }
 
 export const warned: typeof failed = (...fault) => ({ ...failed(...fault), result: "warning" });

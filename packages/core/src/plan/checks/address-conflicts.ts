@@ -87,7 +87,7 @@ const say = defineMessages({
       about: [at.interface],
       message: `Virtual IP ${address} of ${render(owner)} is an address of node ${name} (${at.interface})`,
       reason: "Clients would reach that node instead of the cluster, or the node would become unreachable.",
-      cure: `If ${name} no longer exists, revoke it under Machines. If nothing on it uses the address, remove the address there. Otherwise choose a free virtual IP.`,
+      fix: `If ${name} no longer exists, revoke it under Machines. If nothing on it uses the address, remove the address there. Otherwise choose a free virtual IP.`,
     }),
   "same-fence-target": (device: Device, other: Device) => {
     const plug = device.plugs.find((one) => other.plugs.includes(one));
@@ -97,7 +97,7 @@ const say = defineMessages({
       message: `${first} and ${second} have the same fence target, ${device.host}${plug === undefined ? "" : ` plug ${plug}`}`,
       reason:
         "Fencing would power off the wrong machine, while the failed node could keep writing to its disks.",
-      cure: "Give each node the address or plug of its own power controller under fencing.nodes.",
+      fix: "Give each node the address or plug of its own power controller under fencing.nodes.",
     });
   },
   "fence-address-taken": (device: Device, claim: Claimant) =>
@@ -105,7 +105,7 @@ const say = defineMessages({
       about: resourceOf(claim),
       message: `Fence address ${device.host} of ${device.node} in ${device.cluster} is also the address of ${render(claim.owner)}`,
       reason: `If fence requests reach another machine, ${device.node} cannot be fenced and its groups do not fail over.`,
-      cure: `Correct the fence address of ${device.node} under mscs.${device.cluster}.fencing.`,
+      fix: `Correct the fence address of ${device.node} under mscs.${device.cluster}.fencing.`,
     }),
 });
 

@@ -28,7 +28,7 @@ const say = defineMessages({
     return refusal("B-agent", named("node", ...nodes), {
       message: `The ${agents} on ${nodes.join(", ")} ${does} not support ${feature}`,
       reason: "An agent rejects a policy that it does not understand and keeps the previous one.",
-      cure: `Update the ${agents} first: run the install command on ${nodes.join(", ")}.`,
+      fix: `Update the ${agents} first: run the install command on ${nodes.join(", ")}.`,
     });
   },
 });

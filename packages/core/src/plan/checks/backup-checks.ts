@@ -20,14 +20,14 @@ const say = defineMessages({
     refusal("B-backup", placeOf(at), {
       message: `Bulkhead cannot back up ${idOf(at)}`,
       reason: "It backs up groups with exactly one resource of type replicatedPostgresql.",
-      cure: "Remove machine, and name your own tool in backup.command.",
+      fix: "Remove machine, and name your own tool in backup.command.",
     }),
   "machine-not-enrolled": (at: GroupContext, node: string, similar: string[]) =>
     refusal("B-not-enrolled", placeOf(at), {
       message: `The backup machine ${node} of ${idOf(at)} is not enrolled`,
       reason: "Its agent sets up pgBackRest.",
       mentions: refs("node", similar),
-      cure: didYouMean(similar) ?? otherMachine,
+      fix: didYouMean(similar) ?? otherMachine,
     }),
   "machine-unsuited": (at: GroupContext, node: string, why: "front" | "own" | "address") =>
     refusal("B-backup", placeOf(at), {
@@ -39,7 +39,7 @@ const say = defineMessages({
         own: "It is a node of that pair, so its backups would be lost together with the database.",
         address: "It has no static address at which the nodes could reach it.",
       }[why],
-      cure: otherMachine,
+      fix: otherMachine,
     }),
   "same-stanza": (at: GroupContext, other: GroupContext, stanza: string) =>
     refusal("B-backup", placeOf(at), {
@@ -47,21 +47,21 @@ const say = defineMessages({
       message: `${idOf(at)} and ${idOf(other)} both have the stanza ${stanza}`,
       mentions: refs("mscs-cluster", [other.cluster]),
       reason: "A stanza holds the backups of one database.",
-      cure: "Set another backup.stanza for the group that has no backups yet.",
+      fix: "Set another backup.stanza for the group that has no backups yet.",
     }),
   "own-archiving": (at: GroupContext, name: string) =>
     refusal("B-backup", placeOf(at), {
       about: [name],
       message: `${idOf(at)} sets ${name}, although Bulkhead takes its backups`,
       reason: "The backups need Bulkhead's own archiving of the WAL.",
-      cure: `Remove ${name} from settings.`,
+      fix: `Remove ${name} from settings.`,
     }),
   "key-changes": ({ cluster, group }: Repository) =>
     warning("B-backup", groupObjects({ cluster, name: group }), {
       message: `This plan changes the encryption key of the backups of ${cluster}/${group}`,
       reason:
         "A repository opens only with the key that it was created with. With any other, archiving and backups fail.",
-      cure: "Apply this only to correct a wrong key. For a new key, also set a new backup.stanza.",
+      fix: "Apply this only to correct a wrong key. For a new key, also set a new backup.stanza.",
     }),
 });
 

@@ -1,6 +1,6 @@
 /** Checks that compare the new plan with the previous one: R32, and changes that affect a whole cluster. */
 
-import { cureWith } from "../../fixes/fix.ts";
+import { fixWith } from "../../fixes/fix.ts";
 import { changedValue, defineMessages, isSameJson, shellWord } from "../../fleet/index.ts";
 import { hasUnicastHeartbeats, type WlbsPolicy } from "../../wlbs/index.ts";
 import { clustersOf, type Policies } from "../clusters.ts";
@@ -14,7 +14,7 @@ const say = defineMessages({
     refusal("R32", [["wlbs-cluster", cluster]], {
       message: `Cluster ${cluster} is converging, and this plan changes it`,
       reason: "A change during convergence restarts it, so all hosts must converge first.",
-      ...cureWith`Wait until "bulkhead wlbs query ${shellWord(cluster)}" shows converged. If it takes long, ${{ kind: "show", what: "heartbeats", name: cluster }} to see which host is holding up the others. In an emergency, override the rule in the console or with --override R32.`,
+      ...fixWith`Wait until "bulkhead wlbs query ${shellWord(cluster)}" shows converged. If it takes long, ${{ kind: "show", what: "heartbeats", name: cluster }} to see which host is holding up the others. In an emergency, override the rule in the console or with --override R32.`,
     }),
   "cluster-moves": (old: WlbsPolicy, policy: WlbsPolicy, isGroupChanged: boolean) => {
     const delivery = [
@@ -31,7 +31,7 @@ const say = defineMessages({
     return warning("B-cluster-move", [["wlbs-cluster", policy.cluster]], {
       message: `This plan moves the whole WLBS cluster ${policy.cluster}: ${[...delivery, ...group].join("; ")}`,
       reason: reasons.filter(Boolean).join(" "),
-      cure: "Apply it when few clients are connected, or set up a second cluster and move the clients to it.",
+      fix: "Apply it when few clients are connected, or set up a second cluster and move the clients to it.",
     });
   },
 });

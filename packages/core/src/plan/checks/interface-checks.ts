@@ -36,7 +36,7 @@ const say = defineMessages({
           ? `Dedicated IP ${dedicatedIp} is on more than one interface of ${name}: ${candidates.join(" and ")}`
           : `Dedicated IP ${dedicatedIp} is not on any interface of ${name}, which has ${describeInterfaces(node)}`,
       reason: "Unless the fleet file names the interface, Bulkhead uses the one that has the dedicated IP.",
-      cure:
+      fix:
         candidates.length > 1
           ? `Set interface: ${candidates[0]} for ${name}, or name the other interface if that one carries the cluster's traffic.`
           : `Set dedicatedIp to an address that ${name} has, or configure this address on ${name}.`,
@@ -45,25 +45,25 @@ const say = defineMessages({
     refusal("B-card", objectsOf({ at, node, resource }), {
       message: `${node.name} has no interface ${nic} for ${resource.address} of group ${at.name}: it has ${describeInterfaces(node)}`,
       reason: "The address could not come up on that node, so the group could not fail over to it.",
-      cure: `Remove the interface field from ${resource.name}. Each node then picks the interface by subnet.`,
+      fix: `Remove the interface field from ${resource.name}. Each node then picks the interface by subnet.`,
     }),
   "cannot-detect": ({ at, node, resource }: Place) =>
     refusal("B-card", objectsOf({ at, node, resource }), {
       message: `The nodes of ${at.cluster} have different interface names for ${subnetText(resource)}, and the agent on ${node.name} is too old to pick the interface by subnet`,
       reason: `Both nodes share one configuration, so each must pick the interface for ${resource.address} when the address starts.`,
-      cure: `Run the install command on ${node.name} to update its agent, then plan again.`,
+      fix: `Run the install command on ${node.name} to update its agent, then plan again.`,
     }),
   "none-in-subnet": ({ at, node, resource }: Place) =>
     refusal("B-card", objectsOf({ at, node, resource }), {
       message: `${node.name} has no interface in ${subnetText(resource)}, the subnet of ${resource.address} of group ${at.name}: it has ${describeInterfaces(node)}`,
       reason: "Unless the fleet file names the interface, Bulkhead picks it by subnet.",
-      cure: `Give ${node.name} a static address in ${subnetText(resource)}, or set the interface field of ${resource.name}.`,
+      fix: `Give ${node.name} a static address in ${subnetText(resource)}, or set the interface field of ${resource.name}.`,
     }),
   "several-in-subnet": ({ at, node, resource }: Place, candidates: string[]) =>
     refusal("B-card", objectsOf({ at, node, resource }), {
       message: `${candidates.join(" and ")} on ${node.name} are both in ${subnetText(resource)}, the subnet of ${resource.address} of group ${at.name}`,
       reason: "Bulkhead cannot determine from the subnet which interface should carry the address.",
-      cure: `Set interface: ${candidates[0]} for ${resource.name}, or name the other interface if that one faces the clients.`,
+      fix: `Set interface: ${candidates[0]} for ${resource.name}, or name the other interface if that one faces the clients.`,
     }),
 });
 

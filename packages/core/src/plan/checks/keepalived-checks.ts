@@ -1,5 +1,5 @@
 /** Checks for virtual IPs that keepalived has on an enrolled machine (B-keepalived). */
-import { cureBy, cureWith } from "../../fixes/fix.ts";
+import { fixBy, fixWith } from "../../fixes/fix.ts";
 import { defineMessages, formatList, getOwn } from "../../fleet/index.ts";
 import { keepalivedLabel, keepalivedUse } from "../../wlbs/index.ts";
 import { backTierNodes, bareAddress, nodeNamed, virtualIps } from "../intent-queries.ts";
@@ -23,7 +23,7 @@ const say = defineMessages({
     warning("B-keepalived", [["wlbs-cluster", cluster]], {
       message: heldText(cluster, vips, users),
       reason: "keepalived keeps serving the clients, and the hosts stay stopped.",
-      ...cureBy("After this deployment, hand the addresses over", { kind: "switch", cluster }),
+      ...fixBy("After this deployment, hand the addresses over", { kind: "switch", cluster }),
       mentions: refs("node", nodesOf(users)),
       about: vips,
     }),
@@ -31,7 +31,7 @@ const say = defineMessages({
     warning("B-keepalived", [["wlbs-cluster", cluster]], {
       message: heldText(cluster, vips, users),
       reason: bothAnswer,
-      cure: `If the cluster serves the clients, run systemctl disable --now keepalived on ${formatList(nodesOf(users))}.`,
+      fix: `If the cluster serves the clients, run systemctl disable --now keepalived on ${formatList(nodesOf(users))}.`,
       mentions: refs("node", nodesOf(users)),
       about: [...vips, ...nodesOf(users)],
     }),
@@ -43,7 +43,7 @@ const say = defineMessages({
     refusal("B-keepalived", [["wlbs-cluster", cluster]], {
       message: heldText(cluster, vips, users),
       reason: bothAnswer,
-      cure: isStarted
+      fix: isStarted
         ? `To take it over, put it in a new cluster with replaces: keepalived. Otherwise choose a free virtual IP.`
         : `To take it over, set replaces: keepalived in wlbs.${cluster}. The hosts then wait for bulkhead wlbs switch.`,
       mentions: refs("node", nodesOf(users)),
@@ -52,7 +52,7 @@ const say = defineMessages({
     warning("B-keepalived", [["wlbs-cluster", cluster]], {
       message: `${formatList(hosts)} will stay stopped, because ${cluster} has replaces: keepalived`,
       reason: "No enrolled machine runs keepalived for its virtual IPs.",
-      ...cureWith`If keepalived runs on other machines, enroll them, and then ${{ kind: "switch", cluster }}. If the cluster has replaced it, remove replaces.`,
+      ...fixWith`If keepalived runs on other machines, enroll them, and then ${{ kind: "switch", cluster }}. If the cluster has replaced it, remove replaces.`,
     }),
 });
 

@@ -27,7 +27,7 @@ const resourcesMax = 40;
 
 const limitAdvice = {
   reason: "Pacemaker has to evaluate all of them during every failover.",
-  cure: "Set up a second pair and move some of them there.",
+  fix: "Set up a second pair and move some of them there.",
 };
 
 const say = defineMessages({
@@ -40,40 +40,40 @@ const say = defineMessages({
           ? `Preferred owner ${owner} of group ${at.name} is not a node of ${at.cluster}`
           : `Possible owner ${owner} of resource ${resource} of group ${at.name} is not a node of ${at.cluster}`,
       reason: "A group can only run on the nodes of its pair.",
-      cure: `Use ${at.pair.nodes.join(" or ")}.`,
+      fix: `Use ${at.pair.nodes.join(" or ")}.`,
     }),
   "no-possible-owner": (at: GroupContext) =>
     refusal("R27", groupObjects(at), {
       message: `Group ${at.name} of ${at.cluster} cannot run on any node`,
       reason:
         "A group runs only on nodes that are possible owners of all its resources, and these resources have none in common (KB 197047).",
-      cure: "Make sure that at least one node is in the possibleOwners of every resource.",
+      fix: "Make sure that at least one node is in the possibleOwners of every resource.",
     }),
   "impossible-preference": (at: GroupContext, owner: string) =>
     refusal("R27", [...groupObjects(at), ["node", owner]], {
       about: [owner],
       message: `Group ${at.name} of ${at.cluster} prefers ${owner}, but one of its resources is not allowed to run there`,
       reason: "A group runs only on nodes where all of its resources are allowed to run.",
-      cure: `Remove ${owner} from preferredOwners, or add it to possibleOwners.`,
+      fix: `Remove ${owner} from preferredOwners, or add it to possibleOwners.`,
     }),
   "single-owner": (at: GroupContext, owner: string) =>
     warning("R27", groupObjects(at), {
       about: [owner],
       message: `Group ${at.name} of ${at.cluster} can run only on ${owner}`,
       reason: "If that node fails, the group cannot fail over.",
-      cure: "Remove possibleOwners from its resources, or list both nodes.",
+      fix: "Remove possibleOwners from its resources, or list both nodes.",
     }),
   "failback-without-owner": (at: GroupContext) =>
     refusal("R28", groupObjects(at), {
       message: `Group ${at.name} of ${at.cluster} allows failback but has no preferred owner`,
       reason: "Failback moves a group to its preferred owner, so without one it has no effect.",
-      cure: `Set preferredOwners for ${at.name}, or set failback.allow to false.`,
+      fix: `Set preferredOwners for ${at.name}, or set failback.allow to false.`,
     }),
   "window-without-failback": (at: GroupContext) =>
     warning("R28", groupObjects(at), {
       message: `Group ${at.name} of ${at.cluster} has a failback window but does not allow failback`,
       reason: "The window limits when failback can happen, so it has no effect without failback.",
-      cure: "Set failback.allow to true, or remove windowHours.",
+      fix: "Set failback.allow to true, or remove windowHours.",
     }),
   "early-retry": (at: GroupContext, { name, restart, retryAfterS }: MscsResource) =>
     refusal("R29", resourceObjects(at, name), {
@@ -81,7 +81,7 @@ const say = defineMessages({
       message: `Resource ${name} of group ${at.name} is retried after ${retryAfterS} s, within its restart period of ${restart.periodS} s`,
       reason:
         "After failing on both nodes, it would be retried while its earlier restarts still count toward the threshold.",
-      cure: `Set retryAfterS to ${restart.periodS} or more, or to never.`,
+      fix: `Set retryAfterS to ${restart.periodS} or more, or to never.`,
     }),
   "too-many-groups": (cluster: string, count: number) =>
     refusal("B-limit", pairObjects(cluster), {
@@ -101,7 +101,7 @@ const say = defineMessages({
       message: `The name ${name} is used twice in ${cluster}`,
       reason:
         "Groups, clones, fence devices (fence-NODE) and, in an adopted pair, all resources share one namespace in Pacemaker.",
-      cure: "Rename the one that you added. Renaming a deployed group or resource restarts it.",
+      fix: "Rename the one that you added. Renaming a deployed group or resource restarts it.",
     }),
 });
 

@@ -33,20 +33,20 @@ const say = defineMessages({
       about: [field, other],
       message: `Group ${at.name} lists ${other} in ${field}, but ${at.cluster} has no other group of that name`,
       reason: "This field of a group names other groups of the same pair, not resources.",
-      cure: `Correct the name, or remove it from ${field}.`,
+      fix: `Correct the name, or remove it from ${field}.`,
     }),
   "empty-group": (at: GroupContext, field: LinkField, other: string) =>
     refusal("B-group-link", groupObjects(at), {
       about: [field, other, "resources"],
       message: `Group ${at.name} lists ${other} in ${field}, but ${other} has no resources`,
       reason: "A group without resources is never online.",
-      cure: `Add a resource to ${other}, or remove it from ${field}.`,
+      fix: `Add a resource to ${other}, or remove it from ${field}.`,
     }),
   "cannot-keep-apart": (at: GroupContext, other: string, everywhere: string) =>
     refusal("B-group-link", groupObjects(at), {
       message: `Group ${at.name} cannot be kept apart from ${other}`,
       reason: runsEverywhere(everywhere),
-      cure: `Remove ${other} from apartFrom.`,
+      fix: `Remove ${other} from apartFrom.`,
       about: ["apart", other],
     }),
   "cannot-follow": (at: GroupContext, other: string) =>
@@ -54,47 +54,47 @@ const say = defineMessages({
       about: ["follow", other],
       message: `Group ${at.name} cannot follow ${other} to its node`,
       reason: runsEverywhere(at.name),
-      cure: `To start after ${other}, list it in startsAfter instead.`,
+      fix: `To start after ${other}, list it in startsAfter instead.`,
     }),
   "cannot-use-gateways": (at: GroupContext) =>
     refusal("B-group-link", groupObjects(at), {
       message: `Group ${at.name} cannot be placed by its gateways`,
       reason: runsEverywhere(at.name),
-      cure: "Move gateways to the group that has the address.",
+      fix: "Move gateways to the group that has the address.",
     }),
   "order-cycle": (at: GroupContext, cycle: string[], fields: LinkField[]) =>
     refusal("B-group-link", groupObjects(at), {
       about: [...fields, ...cycle],
       message: `Groups wait for each other: ${[...cycle, at.name].join(" -> ")}`,
       reason: "None of them could ever start.",
-      cure: `Remove one of them from ${fields.join(" or ")}.`,
+      fix: `Remove one of them from ${fields.join(" or ")}.`,
     }),
   "placement-cycle": (at: GroupContext, cycle: string[], fields: LinkField[]) =>
     refusal("B-group-link", groupObjects(at), {
       about: [...fields, ...cycle],
       message: `Groups are placed by each other: ${[...cycle, at.name].join(" -> ")}`,
       reason: "One group must be placed first. A link on one of two groups is enough.",
-      cure: `Remove one of them from ${fields.join(" or ")}.`,
+      fix: `Remove one of them from ${fields.join(" or ")}.`,
     }),
   "no-placement": (at: GroupContext, groups: string[]) =>
     refusal("B-group-link", groupObjects(at), {
       about: groups,
       message: `Groups ${formatList(groups)} can never all be online`,
       reason: "No placement on two nodes satisfies their dependsOn, runsWith, apartFrom and possibleOwners.",
-      cure: "Remove one of these settings. To keep groups apart only where possible, use antiAffinity.",
+      fix: "Remove one of these settings. To keep groups apart only where possible, use antiAffinity.",
     }),
   "failback-differs": (at: GroupContext, other: string) =>
     warning("B-group-link", groupObjects(at), {
       about: [other],
       message: `Group ${at.name} fails back only when ${other} may fail back too`,
       reason: "The two groups run on the same node, but their failback settings differ.",
-      cure: `Give ${at.name} and ${other} the same failback and preferredOwners.`,
+      fix: `Give ${at.name} and ${other} the same failback and preferredOwners.`,
     }),
   "unused-setting": (at: GroupContext, resource: MscsResource, field: keyof MscsResource) =>
     refusal("B-runs", resourceObjects(at, resource.name), {
       about: [field, runsOf(resource)],
       reason: "The setting would have no effect.",
-      cure: `Set runs to ${field === "primaries" ? "replicated" : "both or replicated"}, or remove ${field}.`,
+      fix: `Set runs to ${field === "primaries" ? "replicated" : "both or replicated"}, or remove ${field}.`,
       message: `Resource ${resource.name} of group ${at.name} sets ${field}, but has runs: ${runsOf(resource)}`,
     }),
   "reserved-clone-option": (at: GroupContext, resource: string, option: string) =>
@@ -104,13 +104,13 @@ const say = defineMessages({
         option === "globally-unique"
           ? "Bulkhead runs one identical instance on each node."
           : "Bulkhead sets this option itself, from runs, primaries and your commands.",
-      cure: "Remove it from cloneOptions.",
+      fix: "Remove it from cloneOptions.",
       message: `Resource ${resource} of group ${at.name} sets the clone option ${option}`,
     }),
   "shared-disk-on-both": (at: GroupContext, resource: string) =>
     refusal("B-runs", resourceObjects(at, resource), {
       reason: "Using a shared disk on both nodes at once destroys its data.",
-      cure: "Remove runs. Only for a cluster file system, remove holdsSharedDisk instead.",
+      fix: "Remove runs. Only for a cluster file system, remove holdsSharedDisk instead.",
       message: `Resource ${resource} of group ${at.name} holds a shared disk, but has runs: both`,
     }),
 });

@@ -17,7 +17,7 @@ const say = defineMessages({
     refusal("R22", pairObjects(cluster), {
       message: `Networks ${other} and ${name} of ${cluster} overlap`,
       reason: "The networks of a pair must be independent, so each needs its own subnet (KB 176320).",
-      cure: "Correct or remove the network that you added or changed, and leave the other one as it is.",
+      fix: "Correct or remove the network that you added or changed, and leave the other one as it is.",
     }),
   "no-heartbeat-address": (cluster: string, node: string, network?: MscsNetwork) =>
     refusal("R22", pairObjects(cluster, node), {
@@ -26,7 +26,7 @@ const say = defineMessages({
         : `${node} has no address that ${cluster} can use for its heartbeats`,
       reason:
         "Each node and the witness need a static address in the pair's networks. If the fleet file lists no networks, the subnet of the group addresses is used.",
-      cure: `Configure a static address on ${node}, or correct mscs.${cluster}.networks.`,
+      fix: `Configure a static address on ${node}, or correct mscs.${cluster}.networks.`,
     }),
   /** Only a warning: many pairs have a single link, and the witness and fencing still prevent split brain. */
   "single-path": (cluster: string) =>
@@ -34,41 +34,41 @@ const say = defineMessages({
       message: `Pair ${cluster} has only one heartbeat path`,
       reason:
         "If that network fails, each node considers the other dead, and the pair loses a healthy node (KB 176320).",
-      cure: `Connect the nodes with a second network and list both networks under mscs.${cluster}.networks.`,
+      fix: `Connect the nodes with a second network and list both networks under mscs.${cluster}.networks.`,
     }),
   "only-client-networks": (cluster: string) =>
     refusal("R23", pairObjects(cluster), {
       message: `Every network of ${cluster} is for clients only`,
       reason: "Client networks never carry heartbeats, so the nodes could not see each other.",
-      cure: "Set the role of one network to both or internal.",
+      fix: "Set the role of one network to both or internal.",
     }),
   "unusable-address": (at: GroupContext, { name, address, prefixLength }: AddressResource) =>
     refusal("R25", resourceObjects(at, name), {
       about: [address],
       message: `Resource ${name} of group ${at.name}: ${address} is ${whyUnusable(`${address}/${prefixLength}`)}`,
       reason: reachable,
-      cure: "Choose a valid host address.",
+      fix: "Choose a valid host address.",
     }),
   "outside-networks": (at: GroupContext, { name, address }: AddressResource) =>
     refusal("R25", resourceObjects(at, name), {
       about: [address, at.cluster],
       message: `Resource ${name} of group ${at.name}: ${address} is not in any network of ${at.cluster}`,
       reason: reachable,
-      cure: "Add its subnet to the pair's networks.",
+      fix: "Add its subnet to the pair's networks.",
     }),
   "internal-network": (at: GroupContext, { name, address }: AddressResource, network: string) =>
     refusal("R25", resourceObjects(at, name), {
       about: [address, "network", network],
       message: `Resource ${name} of group ${at.name}: ${address} is in network ${network}, which is internal to the pair`,
       reason: reachable,
-      cure: `If clients are to use ${network}, set its role to both. If the address is new, you can choose one in another network instead.`,
+      fix: `If clients are to use ${network}, set its role to both. If the address is new, you can choose one in another network instead.`,
     }),
   "no-route": (at: GroupContext, { name, address, prefixLength }: AddressResource, node: string) =>
     warning("R25", [...resourceObjects(at, name), ["node", node]], {
       about: [address],
       message: `${node} has no static address in the subnet of ${address}/${prefixLength}`,
       reason: "The address would come up on an interface that has no other address in that subnet.",
-      cure: `Give ${node} a static address in that subnet, or correct the prefix length of ${name}.`,
+      fix: `Give ${node} a static address in that subnet, or correct the prefix length of ${name}.`,
     }),
 });
 

@@ -34,7 +34,7 @@ const say = defineMessages({
       about: [`${count}`],
       message: `MSCS pair ${cluster} needs 2 different nodes, but lists ${count}`,
       reason: "An MSCS cluster is a pair of two nodes and a witness (KB Q223157).",
-      cure: `List two different nodes under mscs.${cluster}.nodes.`,
+      fix: `List two different nodes under mscs.${cluster}.nodes.`,
     }),
   "witness-not-dedicated": (cluster: string, witness: string, roles: NodeRole[]) => {
     const own = roles.filter((at) => at.role === "mscs" && at.cluster === cluster);
@@ -48,7 +48,7 @@ const say = defineMessages({
       message: `Witness ${witness} of ${cluster} is ${own.length > 0 ? "a node of the pair itself" : other}`,
       reason:
         "The witness breaks ties between the two nodes, so it must not fail with either of them. This version requires a dedicated node for it.",
-      cure: "Use a third machine as the witness.",
+      fix: "Use a third machine as the witness.",
       mentions: refs("mscs-cluster", clusters),
     });
   },
@@ -60,7 +60,7 @@ const say = defineMessages({
       reason: isReplicated
         ? "If the nodes lose contact, only a witness and fencing stop both from accepting writes."
         : "If the nodes lose contact, only a witness and fencing stop both from using the disk at once and destroying its data.",
-      cure: `Set ${missing.join(" and ")} under mscs.${at.cluster}.`,
+      fix: `Set ${missing.join(" and ")} under mscs.${at.cluster}.`,
     });
   },
   "missing-companion": (at: GroupContext, resource: string, field: keyof typeof companions) =>
@@ -68,13 +68,13 @@ const say = defineMessages({
       about: [field],
       message: `Resource ${resource} of group ${at.name} has ${field} without ${companions[field].needs}`,
       reason: companions[field].reason,
-      cure: `Set ${companions[field].needs}, or omit ${field}.`,
+      fix: `Set ${companions[field].needs}, or omit ${field}.`,
     }),
   "terms-in-adopted-pair": (at: GroupContext, resource: string) =>
     refusal("B-replication", resourceObjects(at, resource), {
       message: `Resource ${resource} of group ${at.name} does not wait for fencing, but its pair is adopted`,
       reason: "Bulkhead does not manage the witness of an adopted pair.",
-      cure: "Use a pair that Bulkhead sets up, or omit waitForFencing.",
+      fix: "Use a pair that Bulkhead sets up, or omit waitForFencing.",
     }),
   "term-obstacle": (at: GroupContext, resource: string, { kind, name }: TermObstacle) => {
     const [obstacle, fix] = {
@@ -85,7 +85,7 @@ const say = defineMessages({
     return refusal("B-replication", resourceObjects(at, resource), {
       message: `Resource ${resource} of group ${at.name} does not wait for fencing, but ${obstacle}`,
       reason: "Only the database and its addresses are safe on a lost node that is not fenced.",
-      cure: `${fix}, or omit waitForFencing.`,
+      fix: `${fix}, or omit waitForFencing.`,
       about: [kind, name],
     });
   },
@@ -93,21 +93,21 @@ const say = defineMessages({
     refusal("B-fencing", pairObjects(cluster, node), {
       message: `Fencing of ${cluster} has parameters for ${node}, which is not a node of the pair`,
       reason: "Each node of the pair is fenced with the parameters listed under its own name.",
-      cure: `Move them under ${nodes.join(" or ")}.`,
+      fix: `Move them under ${nodes.join(" or ")}.`,
     }),
   "watchdog-without-witness": (cluster: string) =>
     refusal("B-fencing", pairObjects(cluster), {
       message: `Pair ${cluster} has watchdog fencing but no witness`,
       reason:
         "If the nodes lose contact, only the witness can decide which of them resets itself and which continues.",
-      cure: `Set witness under mscs.${cluster}.`,
+      fix: `Set witness under mscs.${cluster}.`,
     }),
   "no-fence-fallback": (cluster: string, { engine, witness }: MscsIntent, agents: string[]) =>
     warning("B-fence-fallback", pairObjects(cluster), {
       about: agents,
       message: `Pair ${cluster} does not fail over if a server loses power: it is fenced only by ${agents.join(" and ")}`,
       reason: sharedPowerReason,
-      cure:
+      fix:
         engine === "adopted"
           ? "Add sbd or a switched PDU as a second fencing level in Pacemaker, unless the pair already has one."
           : `${witness === null ? "Add a witness and set" : "Set"} watchdog: true under mscs.${cluster}.fencing, or add a switched PDU to its fallbacks.`,
@@ -117,21 +117,21 @@ const say = defineMessages({
       about: [agent],
       message: `Pair ${cluster} cannot be fenced with ${agent}`,
       reason: `${unfencingText(agent)}. A fenced node could keep writing to the disk.`,
-      cure: `${powerFencingFix}.`,
+      fix: `${powerFencingFix}.`,
     }),
   "stays-cut-off": (cluster: string, agent: string) =>
     warning("B-fencing", pairObjects(cluster), {
       about: [agent],
       message: `A node of ${cluster} that is fenced with ${agent} stays cut off until you enable its switch port`,
       reason: "The agent disables a port instead of rebooting the node, and Bulkhead does not unfence.",
-      cure: `${powerFencingFix}.`,
+      fix: `${powerFencingFix}.`,
     }),
   "no-mirror-dependency": (at: GroupContext, disk: { name: string; device: string }, mirrors: string[]) =>
     refusal("R26", resourceObjects(at, disk.name), {
       about: [disk.device],
       message: `Resource ${disk.name} of group ${at.name} is on ${disk.device}, but does not depend on a DRBD resource`,
       reason: "A DRBD device can be mounted only after it has become the primary.",
-      cure: `Add ${mirrors.join(" or ")} to its dependsOn.`,
+      fix: `Add ${mirrors.join(" or ")} to its dependsOn.`,
     }),
 });
 

@@ -18,27 +18,27 @@ const say = defineMessages({
       about: [type, ...anyOf],
       message: `${resourceTitle(type)} ${name} of group ${at.name} must depend on a resource of type ${anyOf.map(resourceTitle).join(" or ")}`,
       reason: why,
-      cure: `Add a resource of type ${anyOf.join(" or ")} to group ${at.name} and list it in the dependsOn field of ${name}.`,
+      fix: `Add a resource of type ${anyOf.join(" or ")} to group ${at.name} and list it in the dependsOn field of ${name}.`,
     }),
   "name-without-address": (at: GroupContext, name: string, ip: string) =>
     refusal("R26", resourceObjects(at, name), {
       about: [ip],
       message: `Network name ${name} of group ${at.name} points to ${ip}, but does not depend on that address`,
       reason: "A name can only be registered once its address is up.",
-      cure: `Set ip to an ipAddress resource of ${at.name}, and add the same resource to dependsOn.`,
+      fix: `Set ip to an ipAddress resource of ${at.name}, and add the same resource to dependsOn.`,
     }),
   "no-dns-server": (at: GroupContext, name: string) =>
     refusal("B-network-name", resourceObjects(at, name), {
       message: `Network name ${name} of group ${at.name} is registered in DNS, but no server is set`,
       reason: "DNS updates are sent only to the zone's primary server.",
-      cure: "Set server to the address of the primary server, or use update: hosts.",
+      fix: "Set server to the address of the primary server, or use update: hosts.",
     }),
   "weak-dependency": (at: GroupContext, user: string, { name, restart }: MscsResource) =>
     warning("B-weak-dependency", resourceObjects(at, user), {
       about: [name],
       message: `Resource ${user} of group ${at.name} triggers a failover when it fails, but its dependency ${name} does not`,
       reason: `With restart action ${restart.action}, the group stays where it is, and ${user} is down for as long as ${name} is.`,
-      cure: `Set the restart action of ${name} to failover, or that of ${user} to ${restart.action}.`,
+      fix: `Set the restart action of ${name} to failover, or that of ${user} to ${restart.action}.`,
     }),
 });
 

@@ -12,7 +12,7 @@ const say = defineMessages({
       reason:
         "A policy is signed for a specific machine, so that machine must first be enrolled under this name.",
       ...(suggestion !== null && { mentions: refs("node", [suggestion]) }),
-      cure:
+      fix:
         suggestion === null ? sentence(`${token}, or correct the name`) : `Use ${suggestion}, or ${token}.`,
     });
   },
@@ -21,7 +21,7 @@ const say = defineMessages({
     return refusal("B-one-cluster", [["node", node], ...clusters], {
       message: `Node ${node} is in both ${other} and ${cluster}`,
       reason: "A node runs one policy, so it can belong to only one cluster.",
-      cure: `Keep ${node} where it runs now, and use another machine for the other one.`,
+      fix: `Keep ${node} where it runs now, and use another machine for the other one.`,
     });
   },
 });

@@ -10,7 +10,7 @@ const say = defineMessages({
       reason:
         "Corosync's key and certificates belong to the pair's name. Nodes get them one at a time, so the other node can fence the first one.",
       mentions: refs("mscs-cluster", [old]),
-      cure: `Keep the name ${old}. If its services may stop, remove the pair in one deployment, and add ${name} in the next.`,
+      fix: `Keep the name ${old}. If its services may stop, remove the pair in one deployment, and add ${name} in the next.`,
     }),
 });
 

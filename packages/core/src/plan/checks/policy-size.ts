@@ -11,7 +11,7 @@ const say = defineMessages({
     refusal("B-limit", [["node", node]], {
       message: `The policy of ${node} is too large: ${Math.ceil(bytes / 1000)} kB`,
       reason: `An agent accepts at most ${policyBytesMax / 1000} kB.`,
-      cure: "Move some groups or port rules to another pair or cluster, or shorten long parameters.",
+      fix: "Move some groups or port rules to another pair or cluster, or shorten long parameters.",
     }),
 });
 

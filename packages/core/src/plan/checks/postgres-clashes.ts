@@ -43,7 +43,7 @@ const say = defineMessages({
       about: [kept.label, field, ...values.map(String)],
       message: `${changed.label} and ${kept.label} of ${kept.at.cluster} ${render(text)}`,
       reason: reasons[field],
-      cure: isCertain
+      fix: isCertain
         ? `Set another ${field} for ${changed.label}.`
         : "Set dataDir for both, each to the directory that has its data.",
     }),

@@ -8,7 +8,7 @@ const say = defineMessages({
     refusal("B-protected", [[`${tier}-cluster`, name]], {
       message: `${tier === "wlbs" ? `WLBS cluster ${name}` : `Pair ${name}`} is protected, but it is missing from this file`,
       reason: `${tier}.${name} is deployed with "protected: true", so that no plan removes it by mistake.`,
-      cure: `Add ${tier}.${name} back to the file. To remove it, deploy it once without "protected" first.`,
+      fix: `Add ${tier}.${name} back to the file. To remove it, deploy it once without "protected" first.`,
     }),
 });
 

@@ -21,14 +21,14 @@ const say = defineMessages({
       about: [key, ...groups],
       message: `This plan ends the protection of ${groups.length > 0 ? idsOf(cluster, groups) : `pair ${cluster}`}`,
       reason: `${withPeriod(cause)}${level === "fault" ? " Patch runs and drills refuse a pair that is not protected." : ""}`,
-      cure: withPeriod(fix ?? "Undo that change, unless you accept the risk"),
+      fix: withPeriod(fix ?? "Undo that change, unless you accept the risk"),
     }),
   "waits-for-broken-device": (cluster: string, groups: string[]) =>
     warning("B-unprotected", pairObjects(cluster), {
       about: groups,
       message: `This plan makes ${idsOf(cluster, groups)} depend on a fence device that is not working`,
       reason: "A group that waits for fencing fails over only after the lost node has been fenced.",
-      cure: "Repair the device first.",
+      fix: "Repair the device first.",
     }),
 });
 

@@ -1,5 +1,5 @@
 /** B-secret: checks that references to named secrets resolve, and flags secrets that are written directly into the file. */
-import { type Cure, cureWith } from "../../fixes/fix.ts";
+import { fixWith, type WrittenFix } from "../../fixes/fix.ts";
 import {
   addressOwner,
   defineMessages,
@@ -63,22 +63,22 @@ function fieldText({ site, kind, key }: Value): string {
   return `${kind === "parameter" ? "Parameter" : "Field"} ${key} of ${render(site.title)}`;
 }
 
-function literalFix({ site, kind, key }: Value): Cure {
+function literalFix({ site, kind, key }: Value): WrittenFix {
   const name = `${site.stem}-${kind === "parameter" ? key : "password"}`.slice(0, 63);
   const set = { kind: "setSecret", name, cluster: site.cluster } as const;
   return {
-    parameter: cureWith`${set} and enter a new value, then write ${key}: "${secretReference(name)}".`,
-    command: cureWith`${set} and enter a new value, then write ${secretReference(name)} in its place and put the whole command in quotes.`,
-    argument: cureWith`${set} and enter a new value, then write "${secretReference(name)}" in its place.`,
+    parameter: fixWith`${set} and enter a new value, then write ${key}: "${secretReference(name)}".`,
+    command: fixWith`${set} and enter a new value, then write ${secretReference(name)} in its place and put the whole command in quotes.`,
+    argument: fixWith`${set} and enter a new value, then write "${secretReference(name)}" in its place.`,
     setting: {
-      cure:
+      fix:
         key === "options"
           ? "Put it in a root-only file on both nodes, and refer to that file with credentials=."
           : key === "path" || key === "command"
             ? "Use a health check that needs no key, or a probe script with a named secret as its argument."
             : "Keep that setting in postgresql.conf on both nodes, or put the password in a file there.",
     },
-    other: { cure: "" },
+    other: { fix: "" },
   }[kind];
 }
 
@@ -89,20 +89,20 @@ const say = defineMessages({
       reason: isAddress
         ? "The plan must check that no other machine has this address."
         : "Secrets are supported only in agent parameters, command lines, the text that a probe sends, and the arguments of probe scripts and hooks.",
-      cure: "Write the value directly.",
+      fix: "Write the value directly.",
     }),
   "pinned-version": (value: Value, name: string) =>
     refusal("B-secret", value.site.objects, {
       message: `${fieldText(value)} refers to a specific version of secret ${name}`,
       reason: "The version is chosen when the plan is created.",
-      cure: `Write ${secretReference(name)}.`,
+      fix: `Write ${secretReference(name)}.`,
     }),
   "secret-not-set": (value: Value, name: string) =>
     refusal("B-secret", value.site.objects, {
       message: `${fieldText(value)} uses secret ${name}, which is not set for ${value.site.cluster}`,
       reason:
         "A cluster can use only its own secrets. Only a fleet-wide admin can give it access to a fleet-wide secret.",
-      ...cureWith`${{ kind: "setSecret", name, cluster: value.site.cluster }}.`,
+      ...fixWith`${{ kind: "setSecret", name, cluster: value.site.cluster }}.`,
     }),
   "literal-secret": (value: Value) =>
     refusal("B-secret", value.site.objects, {
@@ -118,7 +118,7 @@ const say = defineMessages({
       message: `${fieldText(value)} has ${mask} in place of a secret`,
       reason:
         "The file is a copy in which secrets are hidden. The nodes would use the asterisks as the password.",
-      cure: 'Use a named secret there, or run "bulkhead export" as an admin and repeat your changes in that file.',
+      fix: 'Use a named secret there, or run "bulkhead export" as an admin and repeat your changes in that file.',
     }),
 });
 

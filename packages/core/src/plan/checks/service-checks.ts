@@ -35,7 +35,7 @@ const say = defineMessages({
       message: `${service.id} uses ${name}, which is not in the fleet file`,
       reason: "A service can use only a port rule or a group of this fleet.",
       mentions: similar.clusters,
-      cure: [didYouMean(similar.ids), `Correct the name, or remove it from uses.`].filter(Boolean).join(" "),
+      fix: [didYouMean(similar.ids), `Correct the name, or remove it from uses.`].filter(Boolean).join(" "),
     }),
   "service-cycle": (last: DeclaredService, { ids, clusters }: Services) =>
     refusal("B-uses", placeOf(last, "uses", ids[0] ?? ""), {
@@ -46,41 +46,41 @@ const say = defineMessages({
           : `These services use each other: ${[...ids, ids[0]].join(" → ")}`,
       mentions: clusters,
       reason: "In a cycle, no service can be the cause of an outage.",
-      cure: `Remove ${ids[0]} from uses in ${last.id}.`,
+      fix: `Remove ${ids[0]} from uses in ${last.id}.`,
     }),
   "pool-never-paused": (service: DeclaredService) =>
     warning("B-uses", placeOf(service, "pgbouncer"), {
       message: `The PgBouncer of ${service.id} is never paused`,
       reason: "The service uses no database.",
-      cure: "Name the database's group in uses.",
+      fix: "Name the database's group in uses.",
     }),
   "users-affected": (service: DeclaredService, { ids, clusters }: Services) =>
     warning("B-uses", placeOf(service), {
       message: `This plan changes ${service.id}, which ${formatList(ids)} ${ids.length === 1 ? "uses" : "use"}`,
       reason: `If the change interrupts ${service.id}, their clients fail too.`,
       mentions: clusters,
-      cure: "Deploy it when a short interruption is acceptable.",
+      fix: "Deploy it when a short interruption is acceptable.",
     }),
   "observer-not-enrolled": (service: DeclaredService, name: string, similar: string[]) =>
     refusal("B-not-enrolled", placeOf(service, "outsideCheck", "observers"), {
       message: `Observer ${name} of ${service.id} is not enrolled`,
       reason: "An observer runs the agent.",
       mentions: refs("node", similar),
-      cure: `${didYouMean(similar) ?? ""} Enroll it, or remove it from observers.`.trim(),
+      fix: `${didYouMean(similar) ?? ""} Enroll it, or remove it from observers.`.trim(),
     }),
   "observer-in-same-tier": (service: DeclaredService, node: string) =>
     refusal("B-outside-check", placeOf(service, "outsideCheck", "observers"), {
       about: [node],
       message: `${node} cannot check ${service.id} from outside, because both are in the ${service.tier === "wlbs" ? "front" : "back"} tier`,
       reason: "A node connects only to the addresses in its policy, which are those of the other tier.",
-      cure: "Name a node of the other tier, or an enrolled node that is in no cluster.",
+      fix: "Name a node of the other tier, or an enrolled node that is in no cluster.",
     }),
   "foreign-port": (service: DeclaredService, port: number) =>
     refusal("B-outside-check", placeOf(service, "outsideCheck", "port"), {
       about: [`${port}`],
       message: `The outside check of ${service.id} connects to port ${port}, which is not a port of that rule`,
       reason: "It would check another service.",
-      cure: "Set one of the rule's ports, or remove port.",
+      fix: "Set one of the rule's ports, or remove port.",
     }),
 });
 

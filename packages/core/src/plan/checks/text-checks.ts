@@ -12,12 +12,12 @@ interface ControlCharacterMatch {
 }
 
 const say = defineMessages({
-  "control-character": ({ objects, path, character: { name, reason, cure } }: ControlCharacterMatch) =>
+  "control-character": ({ objects, path, character: { name, reason, fix } }: ControlCharacterMatch) =>
     refusal("B-control-character", objects, {
       about: [path],
       message: `${path} contains ${name}`,
       reason,
-      cure,
+      fix,
     }),
 });
 

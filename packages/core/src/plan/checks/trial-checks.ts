@@ -25,7 +25,7 @@ const say = defineMessages({
       message: `${formatList(added.map(({ group, name }) => `${group}/${name}`))} will get no trial, because ${formatList(outdated)} ${outdated.length === 1 ? "runs" : "run"} an agent older than 0.3`,
       reason:
         "Without a trial, a new resource that fails can restart or move its group, and one that cannot be stopped gets its node fenced.",
-      cure: "Update the agents first, or apply the plan when an interruption is acceptable.",
+      fix: "Update the agents first, or apply the plan when an interruption is acceptable.",
     }),
   "new-dependency": (cluster: string, { group, name }: NewResource, { cause, user }: Essential) =>
     warning("B-trial", resourceObjects({ cluster, name: group }, name), {
@@ -34,7 +34,7 @@ const say = defineMessages({
         cause === "disk"
           ? `${user} depends on ${name}, which may provide its storage, so ${name} cannot be tried while ${user} runs without it.`
           : `${user} depends on ${name}, and this plan also changes or removes a resource of ${group}, so ${name} cannot be tried first.`,
-      cure: `Add ${name} in a deployment of its own, without the dependency of ${user}. Add the dependency after ${name} has passed its trial.`,
+      fix: `Add ${name} in a deployment of its own, without the dependency of ${user}. Add the dependency after ${name} has passed its trial.`,
     }),
   "new-clone": (group: Group, resource: MscsResource) =>
     warning("B-trial", resourceObjects(group, resource.name), {
@@ -43,13 +43,13 @@ const say = defineMessages({
           ? `Group ${group.name} goes offline until the new resource ${resource.name} is promoted`
           : `Group ${group.name} moves or goes offline if the new resource ${resource.name} doesn't start`,
       reason: "A resource that runs on both nodes gets no trial, and its group runs only where it does.",
-      cure: "Apply the plan when an interruption is acceptable, or try the resource in a group of its own first.",
+      fix: "Apply the plan when an interruption is acceptable, or try the resource in a group of its own first.",
     }),
   "follows-new-group": (group: Group, name: string) =>
     warning("B-trial", groupObjects(group), {
       message: `Group ${group.name} may be interrupted, and stays offline if the new group ${name} doesn't start`,
       reason: `${group.name} runs only where ${name} does, so ${name} cannot be tried first.`,
-      cure: `Add ${name} in a deployment of its own. Link ${group.name} to it once it is online.`,
+      fix: `Add ${name} in a deployment of its own. Link ${group.name} to it once it is online.`,
     }),
 });
 

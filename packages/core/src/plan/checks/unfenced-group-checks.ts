@@ -14,7 +14,7 @@ function refuse(
     about,
     message: `Group ${at.name} does not wait for fencing, but ${obstacle}`,
     reason,
-    cure: `${fix}, or omit waitForFencing.`,
+    fix: `${fix}, or omit waitForFencing.`,
   });
 }
 

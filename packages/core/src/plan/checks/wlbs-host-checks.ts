@@ -20,7 +20,7 @@ const say = defineMessages({
     refusal("R6", [["address", address], ...named("wlbs-host", node)], {
       message: `Dedicated IP ${address} of ${node} ${kind === "wlbs-cluster" ? `equals the virtual IP of ${other}` : `is also the dedicated IP of ${other}`}`,
       reason: "A dedicated IP belongs to one host and is never load balanced.",
-      cure: `Set the dedicatedIp of each host to the address that the machine has, and choose virtual IPs that no host has.`,
+      fix: `Set the dedicatedIp of each host to the address that the machine has, and choose virtual IPs that no host has.`,
       mentions: refs(kind, [other]),
     }),
   "host-count": (cluster: string, count: number) =>
@@ -28,40 +28,40 @@ const say = defineMessages({
       about: [`${count}`],
       message: `WLBS cluster ${cluster} has ${count} hosts`,
       reason: `A cluster has 1 to ${hostsMax} hosts.`,
-      cure: count === 0 ? `Add a host under wlbs.${cluster}.hosts.` : "Split the cluster.",
+      fix: count === 0 ? `Add a host under wlbs.${cluster}.hosts.` : "Split the cluster.",
     }),
   "same-host-id": (cluster: string, { value: id, name, other }: Repeated<number>) =>
     refusal("R8", [["wlbs-cluster", cluster], ...named("wlbs-host", name, other)], {
       about: [`${id}`],
       message: `Host ID ${id} of ${cluster} is used by both ${other} and ${name}`,
       reason: "Each host in a cluster is identified by its host ID.",
-      cure: `Give the host that you added or changed a free ID from 1 to ${hostsMax}.`,
+      fix: `Give the host that you added or changed a free ID from 1 to ${hostsMax}.`,
     }),
   "unusable-dedicated-ip": (at: HostContext) =>
     refusal("B-address", objectsOf(at), {
       about: [at.host.dedicatedIp],
       message: `Dedicated IP ${at.host.dedicatedIp} of ${at.node} is ${whyUnusable(at.host.dedicatedIp)}`,
       reason: "Other hosts cannot reach such an address.",
-      cure: `Use the address that ${at.node} has on ${at.host.interface ?? "the cluster's segment"}, with its prefix length.`,
+      fix: `Use the address that ${at.node} has on ${at.host.interface ?? "the cluster's segment"}, with its prefix length.`,
     }),
   "dedicated-ipv6": (at: HostContext) =>
     refusal("B-dedicated-ipv4", objectsOf(at), {
       message: `Dedicated IP ${at.dip.address} of ${at.node} is not an IPv4 address`,
       reason: "Hosts send their heartbeats to an IPv4 multicast group, from the dedicated IP.",
-      cure: `Give ${at.node} an IPv4 address on the cluster's segment. Virtual IPs can still be IPv6.`,
+      fix: `Give ${at.node} an IPv4 address on the cluster's segment. Virtual IPs can still be IPv6.`,
     }),
   "other-subnet": (at: HostContext, other: string, subnet: Cidr) =>
     refusal("R15", objectsOf(at), {
       message: `${at.node} (${at.dip.address}) is not in the same subnet as ${other} (${subnet.address}/${subnet.prefixLength}), although both are in cluster ${at.cluster}`,
       reason: "Every host must see every packet, so all hosts must be on the same segment (KB 232711).",
-      cure: "Correct the dedicatedIp of the host that you added or changed. If that machine is on another segment, it needs a cluster of its own.",
+      fix: "Correct the dedicatedIp of the host that you added or changed. If that machine is on another segment, it needs a cluster of its own.",
     }),
   "not-on-interface": (at: HostContext, known: InventoryNode) =>
     refusal("R15", objectsOf(at), {
       message: `Dedicated IP ${at.dip.address} is not on ${at.host.interface} of ${at.node}, which has ${describeInterfaces(known)}`,
       reason:
         "The hosts of a cluster communicate over the cluster interface, using their dedicated IPs (KB 232711).",
-      cure: known.addresses.some(({ address }) => address === at.dip.address)
+      fix: known.addresses.some(({ address }) => address === at.dip.address)
         ? `Remove the interface field from ${at.node}. Bulkhead then uses the interface that has the dedicated IP.`
         : `Configure ${at.dip.address} on ${at.node}, or correct dedicatedIp in the fleet file.`,
     }),
@@ -69,20 +69,20 @@ const say = defineMessages({
     warning("R15", objectsOf(at), {
       message: `Dedicated IP ${address} is /${prefixLength} on ${nic} of ${at.node}, but /${at.dip.prefixLength} in the fleet file`,
       reason: "Bulkhead does not configure dedicated IPs, so the prefix length on the machine applies.",
-      cure: `Set dedicatedIp: ${address}/${prefixLength}, or correct the address on the machine.`,
+      fix: `Set dedicatedIp: ${address}/${prefixLength}, or correct the address on the machine.`,
     }),
   "dynamic-address": (at: HostContext) =>
     warning("R16", objectsOf(at), {
       message: `Dedicated IP ${at.dip.address} of ${at.node} was assigned by DHCP on ${at.host.interface}`,
       reason: "If the DHCP lease expires, the host drops out of the cluster (KB 170771).",
-      cure: `Configure ${at.dip.address} statically on ${at.node}, or reserve it and stop DHCP on ${at.host.interface}.`,
+      fix: `Configure ${at.dip.address} statically on ${at.node}, or reserve it and stop DHCP on ${at.host.interface}.`,
     }),
   "vip-on-machine": (at: HostContext, { address, prefixLength }: Cidr) =>
     warning("R18", objectsOf(at, address), {
       message: `Virtual IP ${address}/${prefixLength} is configured directly on ${at.host.interface} of ${at.node}`,
       reason:
         "The kernel may use it as the source address of outgoing connections, and the replies would be load balanced to other hosts (KB 198888).",
-      cure: `Remove ${address} from the network configuration of ${at.node}. The agent adds it automatically.`,
+      fix: `Remove ${address} from the network configuration of ${at.node}. The agent adds it automatically.`,
     }),
 });
 

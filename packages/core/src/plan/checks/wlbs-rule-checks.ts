@@ -26,26 +26,26 @@ const say = defineMessages({
       about: [`${count}`],
       message: `WLBS cluster ${cluster} has ${count} port rules; the limit is ${rulesMax}`,
       reason: `A cluster has at most ${rulesMax} port rules, besides the default rule.`,
-      cure: "Combine similar rules into one with a list of ports, or split the cluster.",
+      fix: "Combine similar rules into one with a list of ports, or split the cluster.",
     }),
   "rules-overlap": (at: RuleContext, other: RuleContext) =>
     refusal("R10", objectsOf(at, other.name), {
       message: `Port rules ${at.name} and ${other.name} of ${at.cluster} overlap`,
       reason: `Both cover ${commonPorts(at.rule, other.rule).map(portText).join(", ")}, but a packet can match only one port rule.`,
-      cure: `Change the ports, the protocol or the virtual IP of the rule that you added or changed.`,
+      fix: `Change the ports, the protocol or the virtual IP of the rule that you added or changed.`,
     }),
   "foreign-vip": (at: RuleContext, vip: string) =>
     refusal("R10", [...objectsOf(at), ["address", vip]], {
       message: `Port rule ${at.name} is for ${vip}, which is not a virtual IP of ${at.cluster}`,
       reason: "A rule covers one virtual IP of its cluster, or all of them.",
-      cure: `Set vip: all, or add ${vip} to wlbs.${at.cluster}.vips.`,
+      fix: `Set vip: all, or add ${vip} to wlbs.${at.cluster}.vips.`,
     }),
   "no-priority": (at: RuleContext, missing: string[]) =>
     refusal("R11", objectsOf(at), {
       about: missing,
       message: `Rule ${at.name} of ${at.cluster} has priorities, but none for ${missing.join(", ")}`,
       reason: "Every host needs a priority to determine which one takes the traffic.",
-      cure: `Add ${missing.join(", ")} to priorities, or remove priorities to use the host IDs.`,
+      fix: `Add ${missing.join(", ")} to priorities, or remove priorities to use the host IDs.`,
     }),
   "same-priority": (at: RuleContext, { value: priority, name: node, other }: Repeated<number>) =>
     refusal("R11", [...objectsOf(at), ...named("wlbs-host", other, node)], {
@@ -53,25 +53,25 @@ const say = defineMessages({
       message: `${other} and ${node} both have handling priority ${priority} in rule ${at.name} of ${at.cluster}`,
       reason:
         "The priority determines which host takes the traffic. With a duplicate priority, the cluster does not converge.",
-      cure: `Give ${node} a different priority from 1 to 32, or remove priorities to use the host IDs.`,
+      fix: `Give ${node} a different priority from 1 to 32, or remove priorities to use the host IDs.`,
     }),
   "no-weight": (at: RuleContext) =>
     refusal("R12", objectsOf(at), {
       message: `All hosts have load weight 0 in rule ${at.name} of ${at.cluster}`,
       reason: "A host with load weight 0 takes no connections, so no host would answer.",
-      cure: "Give at least one host a weight above 0. To block the ports, set mode: disabled.",
+      fix: "Give at least one host a weight above 0. To block the ports, set mode: disabled.",
     }),
   "unknown-host": (at: RuleContext, field: "weights" | "priorities", node: string) =>
     refusal(field === "weights" ? "R12" : "R11", [...objectsOf(at), ["node", node]], {
       message: `Rule ${at.name} lists ${node} under ${field}, but ${node} is not a host of ${at.cluster}`,
       reason: "The entry would be ignored. The name may be misspelled, or the host may have been removed.",
-      cure: `Correct the name or remove the entry. The hosts are ${Object.keys(at.wlbs.hosts).join(", ")}.`,
+      fix: `Correct the name or remove the entry. The hosts are ${Object.keys(at.wlbs.hosts).join(", ")}.`,
     }),
   "udp-without-affinity": (at: RuleContext) =>
     warning("R13", objectsOf(at), {
       message: `Port rule ${at.name} of ${at.cluster} balances UDP with affinity none`,
       reason: "IP fragments have no port, so they may reach a host that does not own the client (KB 229064).",
-      cure: "Use affinity single or network for UDP, or keep datagrams below the MTU.",
+      fix: "Use affinity single or network for UDP, or keep datagrams below the MTU.",
     }),
   "timeout-without-affinity": (at: RuleContext) =>
     refusal("R14", objectsOf(at), {
@@ -79,7 +79,7 @@ const say = defineMessages({
       message: `Rule ${at.name} of ${at.cluster} has affinityTimeoutMin ${at.rule.affinityTimeoutMin}, but ${at.rule.mode === "multiple" ? "has affinity none" : `is in ${at.rule.mode} mode`}`,
       reason:
         "Extended affinity keeps a client on its host, which requires multiple mode with affinity single or network.",
-      cure: "Remove affinityTimeoutMin, or set mode: multiple and affinity: single.",
+      fix: "Remove affinityTimeoutMin, or set mode: multiple and affinity: single.",
     }),
   "ignored-field": (at: RuleContext, field: string) =>
     warning("B-ignored", objectsOf(at), {
@@ -87,14 +87,14 @@ const say = defineMessages({
       message: `Rule ${at.name} of ${at.cluster} has ${field}, which ${at.rule.mode} mode ignores`,
       reason:
         "Weights apply only in multiple mode, and priorities, failback and forwardLocal only in single mode. A disabled rule has no service to probe.",
-      cure: `Remove ${field} from ${at.name}, or correct its mode.`,
+      fix: `Remove ${field} from ${at.name}, or correct its mode.`,
     }),
   "tcp-probe-for-udp": (at: RuleContext, port: number) =>
     warning("B-probe", objectsOf(at), {
       about: [`${port}`],
       message: `The probe of rule ${at.name} in ${at.cluster} checks TCP port ${port}, but the rule covers only UDP`,
       reason: "The UDP service can be down while something else answers on the TCP port, and vice versa.",
-      cure: "Use a script that checks the UDP service, or make sure that the same program serves both protocols.",
+      fix: "Use a script that checks the UDP service, or make sure that the same program serves both protocols.",
     }),
   "lookalike-in-probe": (at: RuleContext, kind: keyof typeof lookalikes, character: string) =>
     warning("B-probe-text", objectsOf(at), {
@@ -102,20 +102,20 @@ const say = defineMessages({
       message: `The probe of rule ${at.name} in ${at.cluster} may fail on every host: contains has ${lookalikes[kind]} (${codePoint(character)})`,
       reason:
         "The response must contain exactly this character. It is common in text copied from word processors and web pages.",
-      cure: "Retype the text with straight quotes and plain spaces, unless the page really contains this character.",
+      fix: "Retype the text with straight quotes and plain spaces, unless the page really contains this character.",
     }),
   "udp-sessions-move": (at: RuleContext) =>
     warning("B-udp-sessions", objectsOf(at), {
       message: `UDP sessions of rule ${at.name} in ${at.cluster} move to other hosts as soon as a host drains or comes back`,
       reason:
         "UDP has no connections, so without affinityTimeoutMin the hosts cannot track which clients have a session.",
-      cure: "Set affinityTimeoutMin to the number of idle minutes after which a session is over, for example 1. A drain then waits for these sessions.",
+      fix: "Set affinityTimeoutMin to the number of idle minutes after which a session is over, for example 1. A drain then waits for these sessions.",
     }),
   "split-clients": (at: RuleContext, { name, rule: probed }: RuleContext) =>
     warning("B-split-clients", objectsOf(at, name), {
       message: `A client of ${at.cluster} can reach different hosts through rules ${name} and ${at.name}`,
       reason: `Only ${name} has a probe. When it fails on a host, that host still takes clients of ${at.name}.`,
-      cure: `If both belong to one service, set ports: [${portText(probed)}, ${portText(at.rule)}] in ${name} and remove ${at.name}. Otherwise, give ${at.name} its own probe.`,
+      fix: `If both belong to one service, set ports: [${portText(probed)}, ${portText(at.rule)}] in ${name} and remove ${at.name}. Otherwise, give ${at.name} its own probe.`,
     }),
 });
 

@@ -30,7 +30,7 @@ const say = defineMessages({
           ? `Virtual IP ${address} is listed twice in WLBS cluster ${cluster}`
           : `Virtual IP ${address} is in WLBS clusters ${other} and ${cluster}`,
       reason: "Two clusters with the same address would answer each other's clients (KB 193598).",
-      cure:
+      fix:
         other === cluster
           ? "Remove the duplicate."
           : "Keep the virtual IP in the cluster that serves it now, and choose a free one for the other.",
@@ -40,34 +40,34 @@ const say = defineMessages({
       about: [`${count}`],
       message: `WLBS cluster ${cluster} has ${count} virtual IPs`,
       reason: `A cluster has 1 to ${vipsMax} virtual IPs. The first is the primary.`,
-      cure: count === 0 ? `Add one under wlbs.${cluster}.vips.` : "Split the cluster.",
+      fix: count === 0 ? `Add one under wlbs.${cluster}.vips.` : "Split the cluster.",
     }),
   "unusable-vip": (cluster: string, vip: string) =>
     refusal("B-address", vipObjects(vip, cluster), {
       message: `Virtual IP ${vip} of ${cluster} is ${whyUnusable(vip)}`,
       reason: "Clients cannot connect to such an address.",
-      cure: `Choose a free address in the subnet of ${cluster}, with that subnet's prefix length.`,
+      fix: `Choose a free address in the subnet of ${cluster}, with that subnet's prefix length.`,
     }),
   "igmp-without-ipv4": (cluster: string, primary: string) =>
     refusal("R9", vipObjects(primary, cluster), {
       message: `WLBS cluster ${cluster} is in igmp mode, but its primary virtual IP ${primary} is not IPv4`,
       reason:
         "In igmp mode hosts join the multicast group 239.255.y.z, which is derived from an IPv4 address.",
-      cure: "Put an IPv4 address first under vips, or use multicast or direct mode.",
+      fix: "Put an IPv4 address first under vips, or use multicast or direct mode.",
     }),
   "wrong-mac": (cluster: string, mode: WlbsIntent["mode"], mac: string) =>
     refusal("R9", [["wlbs-cluster", cluster]], {
       about: [mac, mode],
       message: `Cluster MAC ${mac} of ${cluster} is not valid in ${mode} mode: ${manualMacProblem(mode, mac)}`,
       reason: "Hosts and switches use one bit of the MAC to distinguish unicast from multicast frames.",
-      cure: "Correct clusterMac, or remove it to derive the MAC from the primary virtual IP.",
+      fix: "Correct clusterMac, or remove it to derive the MAC from the primary virtual IP.",
     }),
   "same-mac": (clusters: string[], mac: string) =>
     refusal("R9", named("wlbs-cluster", ...clusters), {
       about: [mac],
       message: `WLBS clusters ${clusters.join(" and ")} have the same cluster MAC ${mac}`,
       reason: "On a shared segment, the hosts of each cluster would receive the other cluster's frames.",
-      cure: "Change or remove clusterMac in the cluster that you added or changed.",
+      fix: "Change or remove clusterMac in the cluster that you added or changed.",
     }),
   "outside-subnet": (cluster: string, vip: Cidr, nodes: string[]) =>
     warning("R15", vipObjects(vip.address, cluster), {
@@ -75,26 +75,26 @@ const say = defineMessages({
       message: `Virtual IP ${vip.address} of ${cluster} is outside the subnet of the dedicated IPs of ${nodes.join(", ")}`,
       reason:
         "Only clients on the hosts' segment can reach it, and clients behind a router that has a route for it to that segment.",
-      cure: `If that is intended, give the router an on-link route for ${vip.address}. Otherwise correct the virtual IP, or the prefix length of the dedicated IPs.`,
+      fix: `If that is intended, give the router an on-link route for ${vip.address}. Otherwise correct the virtual IP, or the prefix length of the dedicated IPs.`,
     }),
   "no-ipv6-route": (cluster: string, vip: Cidr, nodes: string[]) =>
     warning("R15", vipObjects(vip.address, cluster), {
       message: `The cluster interface of ${nodes.join(", ")} has no address in the subnet of virtual IP ${vip.address}/${vip.prefixLength}`,
       reason: "Without one, the host has no route to that subnet, and replies may not reach clients.",
-      cure: `Configure an IPv6 address in that subnet on ${nodes.join(", ")}.`,
+      fix: `Configure an IPv6 address in that subnet on ${nodes.join(", ")}.`,
     }),
   "same-heartbeat-group": (other: string, cluster: string, group: string) =>
     warning("B-heartbeat-group", named("wlbs-cluster", other, cluster), {
       message: `WLBS clusters ${other} and ${cluster} have the same heartbeat group ${group}`,
       reason:
         "The group is derived from the last two bytes of the primary virtual IP. On a shared segment, each host would receive and drop the other cluster's heartbeats, and in igmp mode its traffic too.",
-      cure: "This does not matter on different segments. Otherwise give a new cluster a primary virtual IP that differs in the last two bytes.",
+      fix: "This does not matter on different segments. Otherwise give a new cluster a primary virtual IP that differs in the last two bytes.",
     }),
   "needs-multicast": (cluster: string, mode: WlbsIntent["mode"]) =>
     warning("B-multicast", [["wlbs-cluster", cluster]], {
       message: `WLBS cluster ${cluster} has unicast heartbeats, but ${mode} mode still needs multicast`,
       reason: "If the network drops frames to a multicast MAC, clients reach no host.",
-      cure: "On a network without multicast, set mode: direct.",
+      fix: "On a network without multicast, set mode: direct.",
     }),
 });
 

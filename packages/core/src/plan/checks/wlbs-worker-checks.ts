@@ -26,41 +26,41 @@ const say = defineMessages({
       about: [`${count}`],
       message: `WLBS cluster ${cluster} has ${count} port rules and workers; the limit is ${rulesMax}`,
       reason: "Port rules and workers share the limit, because the hosts elect them in the same way.",
-      cure: "Combine similar rules into one with a list of ports, or split the cluster.",
+      fix: "Combine similar rules into one with a list of ports, or split the cluster.",
     }),
   "shared-unit": (at: WorkerContext, other: WorkerContext) =>
     refusal("B-worker", objectsOf(at, "unit"), {
       about: [other.name],
       message: `Workers ${idOf(other)} and ${idOf(at)} both run ${serviceOf(at.worker.unit)}`,
       reason: "Each worker could be on a different host, so the service would run twice.",
-      cure: "Remove one of the two workers. A timer's worker also covers the timer's service.",
+      fix: "Remove one of the two workers. A timer's worker also covers the timer's service.",
     }),
   "server-unit": (at: WorkerContext, rule: string) =>
     refusal("B-worker", objectsOf(at, "unit"), {
       about: [rule],
       message: `Worker ${idOf(at)} runs ${at.worker.unit}, which port rule ${rule} needs on every host`,
       reason: "A worker's unit is stopped on all hosts but one.",
-      cure: `Give the worker a unit of its own, or remove the unit from ${rule}.`,
+      fix: `Give the worker a unit of its own, or remove the unit from ${rule}.`,
     }),
   "no-worker-priority": (at: WorkerContext, missing: string[]) =>
     refusal("R11", objectsOf(at, "priorities"), {
       about: missing,
       message: `Worker ${idOf(at)} has priorities, but none for ${missing.join(", ")}`,
       reason: "Every host needs a priority to determine which one runs the worker.",
-      cure: `Add ${missing.join(", ")} to priorities, or remove priorities to use the host IDs.`,
+      fix: `Add ${missing.join(", ")} to priorities, or remove priorities to use the host IDs.`,
     }),
   "same-worker-priority": (at: WorkerContext, { value, name, other }: Repeated<number>) =>
     refusal("R11", objectsOf(at, "priorities"), {
       about: [`${value}`],
       message: `${other} and ${name} both have priority ${value} for worker ${idOf(at)}`,
       reason: "The priority determines which host runs the worker.",
-      cure: `Give ${name} a different priority from 1 to 32, or remove priorities to use the host IDs.`,
+      fix: `Give ${name} a different priority from 1 to 32, or remove priorities to use the host IDs.`,
     }),
   "unknown-worker-host": (at: WorkerContext, node: string) =>
     refusal("R11", [...objectsOf(at, "priorities"), ["node", node]], {
       message: `Worker ${idOf(at)} lists ${node} under priorities, but ${node} is not a host of ${at.cluster}`,
       reason: "The entry would be ignored. The name may be misspelled, or the host may have been removed.",
-      cure: `Correct the name or remove the entry. The hosts are ${Object.keys(at.wlbs.hosts).join(", ")}.`,
+      fix: `Correct the name or remove the entry. The hosts are ${Object.keys(at.wlbs.hosts).join(", ")}.`,
     }),
 });
 

@@ -3,10 +3,17 @@ import { defineMessages } from "../../fleet/text/message.ts";
 import { hasUnicastHeartbeats } from "../fields.ts";
 import type { Diagnosis, Evidence, HeardHost, Rejected } from "./diagnosis.ts";
 
-type Text = Pick<Diagnosis, "text" | "cure" | "peers" | "claim"> & { evidence?: string[] };
+type Text = Pick<Diagnosis, "text" | "peers" | "claim"> & { fix: string; evidence?: string[] };
 type Claim = Evidence["claims"][number];
 
-const error = (kind: string, text: Text): Diagnosis => ({ kind, severity: "error", evidence: [], ...text });
+const error = (kind: string, { text, fix, ...rest }: Text): Diagnosis => ({
+  kind,
+  severity: "error",
+  evidence: [],
+  text,
+  cure: fix,
+  ...rest,
+});
 const warning = (kind: string, text: Text): Diagnosis => ({ ...error(kind, text), severity: "warn" });
 
 const hostOf = ({ policy }: Evidence, id: number) => policy.hosts.find(({ hostId }) => hostId === id);
@@ -24,7 +31,7 @@ const counted = ({ count, from }: Rejected) => ({
 });
 
 const otherPolicy = (e: Evidence, { node, policyDigest }: HeardHost) => ({
-  cure: "Apply the fleet file again. An unreachable host gets the policy when it reconnects.",
+  fix: "Apply the fleet file again. An unreachable host gets the policy when it reconnects.",
   evidence: [`${node} has policy ${policyDigest.slice(0, 8)}, ${e.node} has ${e.policyDigest.slice(0, 8)}`],
   peers: [node],
 });
@@ -33,46 +40,46 @@ export const say = defineMessages({
   "no-interface": (e: Evidence) =>
     error("no-interface", {
       text: `There is no interface ${interfaceOf(e)} on ${e.node}.`,
-      cure: `Restore ${interfaceOf(e)}, or configure ${addressOf(e)} on another interface. The host rejoins automatically.`,
+      fix: `Restore ${interfaceOf(e)}, or configure ${addressOf(e)} on another interface. The host rejoins automatically.`,
     }),
   "no-dedicated-ip": (e: Evidence) =>
     error("no-dedicated-ip", {
       text: `${e.node} takes no clients: no interface has its dedicated IP ${addressOf(e)}.`,
-      cure: `Configure ${addressOf(e)} on the cluster's network. The host rejoins automatically.`,
+      fix: `Configure ${addressOf(e)} on the cluster's network. The host rejoins automatically.`,
     }),
   "interface-is-port": (e: Evidence, master: string) =>
     error("interface-is-port", {
       text: `${e.node} takes no clients: its dedicated IP ${addressOf(e)} is on ${interfaceOf(e)}, which is a port of ${master}.`,
-      cure: `Remove ${addressOf(e)} from ${interfaceOf(e)} and configure it on ${master}. The host rejoins automatically.`,
+      fix: `Remove ${addressOf(e)} from ${interfaceOf(e)} and configure it on ${master}. The host rejoins automatically.`,
     }),
   "media-disconnected": (e: Evidence) =>
     error("media-disconnected", {
       text: `${interfaceOf(e)} on ${e.node} has no link.`,
-      cure: "Check the cable and the switch port. The host rejoins automatically.",
+      fix: "Check the cable and the switch port. The host rejoins automatically.",
     }),
   "kernel-refuses": ({ node, kernelFault }: Evidence) =>
     error("kernel-refuses", {
       text: `The kernel on ${node} rejected the data plane: ${kernelFault}`,
-      cure: "Fix the error in the message. The host retries automatically within 30 s.",
+      fix: "Fix the error in the message. The host retries automatically within 30 s.",
     }),
   "no-majority": ({ policy }: Evidence, missing: string[]) =>
     error("no-majority", {
       text: `This part of ${policy.cluster} has no majority: there are no heartbeats from ${missing.join(", ") || "the other voting hosts"}.`,
-      cure: "Restore those hosts or the network to them. If they are permanently gone, apply a fleet file without them.",
+      fix: "Restore those hosts or the network to them. If they are permanently gone, apply a fleet file without them.",
     }),
   "peer-has-vip": ({ node }: Evidence, { vip, mac }: Claim, host: string) =>
     error("duplicate-vip", {
       claim: { vip, mac, host, reporter: node },
       peers: [host],
       text: `${host} also answers for the virtual IP ${vip}, although ${node} does not hear it.`,
-      cure: `Check the network between ${node} and ${host}. If the agent on ${host} is stopped, remove ${vip} from that host.`,
+      fix: `Check the network between ${node} and ${host}. If the agent on ${host} is stopped, remove ${vip} from that host.`,
       evidence: [`${mac}, the MAC of ${host}, answers ${vip}`],
     }),
   "foreign-vip": ({ node, policy }: Evidence, { vip, mac }: Claim) =>
     error("duplicate-vip", {
       claim: { vip, mac, host: null, reporter: node },
       text: `Another machine claims the virtual IP ${vip}: ${mac}.`,
-      cure: `Look up the MAC in the switch's address table and remove ${vip} from that machine. Until then, some clients reach it instead of the cluster.`,
+      fix: `Look up the MAC in the switch's address table and remove ${vip} from that machine. Until then, some clients reach it instead of the cluster.`,
       evidence: [
         `${policy.cluster} answers ${vip} with ${policy.clusterMac ?? "the MAC of its default host"}`,
         `${mac} answers it too`,
@@ -82,7 +89,7 @@ export const say = defineMessages({
     error("two-coordinators", {
       text: `${e.policy.cluster} was partitioned: ${e.node} and ${node} served clients independently at the same time.`,
       peers: [node],
-      cure: "The smaller side rejoins automatically. Check why the hosts lost contact (switch, cable, multicast).",
+      fix: "The smaller side rejoins automatically. Check why the hosts lost contact (switch, cable, multicast).",
       evidence: [
         `${e.node}: epoch ${mine.epoch} with hosts ${mine.members.join(", ")}`,
         `${node}: epoch ${theirs.epoch} with hosts ${theirs.members.join(", ")}`,
@@ -91,44 +98,44 @@ export const say = defineMessages({
   "duplicate-host-id": ({ hostId, node }: HeardHost, other: string) =>
     error("duplicate-host-id", {
       text: `Host ID ${hostId} is used by both ${node} and ${other}.`,
-      cure: "Give one of them a free host ID in the fleet file and apply it.",
+      fix: "Give one of them a free host ID in the fleet file and apply it.",
       peers: [node, other],
       evidence: [`both send heartbeats as host ${hostId}`],
     }),
   "unknown-key": (rejection: Rejected) =>
     error("wrong-key", {
       text: "This host is receiving heartbeats signed with an unknown key.",
-      cure: "Apply the fleet file again, so that both hosts get the current keys.",
+      fix: "Apply the fleet file again, so that both hosts get the current keys.",
       ...counted(rejection),
     }),
   "bad-signature": (rejection: Rejected) =>
     error("forged-beats", {
       text: "This host is receiving heartbeats with an invalid signature.",
-      cure: "A machine without this cluster's key is sending to its heartbeat group. Find it by its source address.",
+      fix: "A machine without this cluster's key is sending to its heartbeat group. Find it by its source address.",
       ...counted(rejection),
     }),
   "wrong-version": (rejection: Rejected) =>
     error("version-mismatch", {
       text: "This host is receiving heartbeats from an incompatible agent version.",
-      cure: "Update the agent on the sender or on this host, so that both run the same version.",
+      fix: "Update the agent on the sender or on this host, so that both run the same version.",
       ...counted(rejection),
     }),
   stale: (rejection: Rejected) =>
     error("clock-skew", {
       text: "This host is receiving heartbeats with timestamps more than 30 s off from its own clock.",
-      cure: "Synchronize the clocks of both hosts with NTP (chrony or systemd-timesyncd).",
+      fix: "Synchronize the clocks of both hosts with NTP (chrony or systemd-timesyncd).",
       ...counted(rejection),
     }),
   "other-cluster": (rejection: Rejected) =>
     warning("foreign-cluster", {
       text: "This host is receiving heartbeats from another WLBS cluster in the same heartbeat group.",
-      cure: "This is harmless. If one of the two clusters has no clients yet, you can give it a different primary virtual IP.",
+      fix: "This is harmless. If one of the two clusters has no clients yet, you can give it a different primary virtual IP.",
       ...counted(rejection),
     }),
   "other-policy": (rejection: Rejected, peer: string, cluster: string) =>
     error("wrong-key", {
       text: `${peer} has a different key or name for ${cluster}, so this host ignores its heartbeats.`,
-      cure: "This resolves once it gets the current policy. If it persists, apply the fleet file again.",
+      fix: "This resolves once it gets the current policy. If it persists, apply the fleet file again.",
       ...counted(rejection),
       peers: [peer],
     }),
@@ -136,7 +143,7 @@ export const say = defineMessages({
     const peers = e.deafTo.map((hostId) => nodeOf(e, hostId));
     return error("deaf", {
       text: `Heartbeats from the other hosts of ${e.policy.cluster} reach the network interface of ${e.node}, but not its agent. ${e.node} takes no new clients as long as another host can.`,
-      cure: openFirewall(e.node, e),
+      fix: openFirewall(e.node, e),
       peers,
       evidence: [`heartbeats from ${peers.join(", ")} reach ${interfaceOf(e)}, but not the agent`],
     });
@@ -150,21 +157,21 @@ export const say = defineMessages({
     const to = isUnicast ? `port ${heartbeatPort}` : `${heartbeatGroup}:${heartbeatPort}`;
     return warning("alone", {
       text: `${e.node} receives no heartbeats from any other host of ${e.policy.cluster}.`,
-      cure: `Start ${others.join(", ")}. If they are already running, check that all hosts are in the same VLAN,${multicast} and that firewalls allow UDP port ${heartbeatPort}.`,
+      fix: `Start ${others.join(", ")}. If they are already running, check that all hosts are in the same VLAN,${multicast} and that firewalls allow UDP port ${heartbeatPort}.`,
       evidence: [`no heartbeat to ${to} on ${interfaceOf(e)}`],
     });
   },
   "one-way": (e: Evidence, peer: string) =>
     error("one-way", {
       text: `${e.node} receives heartbeats from ${peer}, but ${peer} receives none from ${e.node}.`,
-      cure: `${openFirewall(peer, e)} If the port is already open, check for a switch filter on traffic from ${e.node} to ${peer}.`,
+      fix: `${openFirewall(peer, e)} If the port is already open, check for a switch filter on traffic from ${e.node} to ${peer}.`,
       peers: [peer],
       evidence: [`heartbeats from ${peer} do not acknowledge ${e.node}`],
     }),
   "partial-mesh": (e: Evidence, id: number, by: string[]) =>
     error("partial-mesh", {
       text: `Heartbeats from ${nodeOf(e, id)} reach ${by.join(", ")}, but not ${e.node}.`,
-      cure: `Check the cabling, VLAN and multicast filtering between ${e.node} and ${nodeOf(e, id)}.`,
+      fix: `Check the cabling, VLAN and multicast filtering between ${e.node} and ${nodeOf(e, id)}.`,
       peers: [nodeOf(e, id), ...by],
       evidence: by.map((node) => `${node} acknowledges ${nodeOf(e, id)}`),
     }),
@@ -182,12 +189,12 @@ export const say = defineMessages({
     error("unnamed-host", {
       text: `${node} sends heartbeats as host ${hostId}, but the policy on ${e.node} does not list it with that ID.`,
       peers: [node],
-      cure: `Add ${node} to the fleet file. If it is meant to be gone, drain it first (bulkhead-agent drainstop on ${node}).`,
+      fix: `Add ${node} to the fleet file. If it is meant to be gone, drain it first (bulkhead-agent drainstop on ${node}).`,
     }),
   "cluster-mac-blocked": ({ node, policy }: Evidence, peer: string) =>
     error("cluster-mac-blocked", {
       text: `Frames to the cluster MAC ${policy.clusterMac} from the port of ${peer} do not reach ${node}.`,
-      cure: "Make the switch flood this MAC to the ports of all hosts, or add a static entry for these ports. In igmp mode the switch needs a querier.",
+      fix: "Make the switch flood this MAC to the ports of all hosts, or add a static entry for these ports. In igmp mode the switch needs a querier.",
       peers: [peer],
       evidence: [`heartbeats from ${peer} reach ${node}, but its probe frames do not`],
     }),
@@ -195,7 +202,7 @@ export const say = defineMessages({
     warning("beats-blocked", {
       peers,
       text: `The firewall on ${e.node} drops heartbeats from ${peers.join(", ")}. The agent receives copies over a fallback path, so clients are not affected yet.`,
-      cure: openFirewall(e.node, e),
+      fix: openFirewall(e.node, e),
       evidence: [`heartbeats from ${peers.join(", ")} reach ${interfaceOf(e)}, but not the agent`],
     }),
   "blocked-by-network": ({ node, policy: { heartbeatGroup, heartbeatPort } }: Evidence, peers: string[]) => {
@@ -203,7 +210,7 @@ export const say = defineMessages({
     return warning("beats-blocked", {
       peers,
       text: `Multicast heartbeats from ${names} do not reach ${node}. It requests direct copies instead, so clients are not affected yet.`,
-      cure: `Make sure that the switch forwards multicast to ${heartbeatGroup} between ${node} and ${names}. IGMP snooping needs a querier. If the network has no multicast, set heartbeatTransport: unicast.`,
+      fix: `Make sure that the switch forwards multicast to ${heartbeatGroup} between ${node} and ${names}. IGMP snooping needs a querier. If the network has no multicast, set heartbeatTransport: unicast.`,
       evidence: [`heartbeats from ${names} arrive directly, but not on ${heartbeatGroup}:${heartbeatPort}`],
     });
   },
@@ -212,13 +219,13 @@ export const say = defineMessages({
     const effect = isServed ? "Clients are still sent to all of them." : "No host serves the rule.";
     return (isServed ? warning : error)("probe-fails-everywhere", {
       text: `The health probe of ${e.policy.cluster}/${rule} fails on all hosts. ${effect}`,
-      cure: "If clients can reach the service, correct the probe in the fleet file. Otherwise, fix the service.",
+      fix: "If clients can reach the service, correct the probe in the fleet file. Otherwise, fix the service.",
       evidence: text === null ? [] : [`last result on ${e.node}: ${text}`],
     });
   },
   "probe-not-made": ({ node, policy }: Evidence, rule: string, why: string) =>
     warning("probe-not-made", {
       text: `The health probe of ${policy.cluster}/${rule} cannot run on ${node}: ${why}. ${node} keeps its last state, so a failure there would go unnoticed.`,
-      cure: `Install what the probe needs on ${node}, or correct the probe in the fleet file.`,
+      fix: `Install what the probe needs on ${node}, or correct the probe in the fleet file.`,
     }),
 });

@@ -3,7 +3,7 @@ import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
 import { createSecureContext } from "node:tls";
 import type { ClientCertificateView } from "@bulkhead/api";
 import type { ClientCertificate } from "@bulkhead/core/audit";
-import { errorText, type Refusal } from "@bulkhead/core/fleet";
+import { errorText, type RefusalText } from "@bulkhead/core/fleet";
 
 export function describeCertificate(pem: string): ClientCertificateView {
   const { subject, subjectAltName, fingerprint, validToDate } = new X509Certificate(pem);
@@ -19,28 +19,28 @@ export function describeCertificate(pem: string): ClientCertificateView {
 export function clientCertificateProblem({
   certificate,
   key,
-}: ClientCertificate): Pick<Refusal, "message" | "cure"> | null {
+}: ClientCertificate): Pick<RefusalText, "message" | "fix"> | null {
   let parsed: X509Certificate;
   let privateKey: KeyObject;
   try {
     parsed = new X509Certificate(certificate);
   } catch {
-    return { message: "The client certificate can't be read", cure: "Provide a certificate in PEM format." };
+    return { message: "The client certificate can't be read", fix: "Provide a certificate in PEM format." };
   }
   try {
     privateKey = createPrivateKey(key);
   } catch {
     return key.includes("ENCRYPTED")
-      ? { message: "The client key has a passphrase", cure: "Remove it: openssl pkey -in KEY -out NEW-KEY" }
+      ? { message: "The client key has a passphrase", fix: "Remove it: openssl pkey -in KEY -out NEW-KEY" }
       : {
           message: "The client key is missing or can't be read",
-          cure: "Provide a private key in PEM format.",
+          fix: "Provide a private key in PEM format.",
         };
   }
   if (!parsed.checkPrivateKey(privateKey))
     return {
       message: "The client key doesn't match the client certificate",
-      cure: "Provide the key that the certificate was issued for.",
+      fix: "Provide the key that the certificate was issued for.",
     };
   try {
     createSecureContext({ cert: certificate, key });
@@ -48,7 +48,7 @@ export function clientCertificateProblem({
   } catch (error) {
     return {
       message: `The client certificate can't be used for TLS (${errorText(error)})`,
-      cure: "Issue a new one, with an ECDSA key or an RSA key of at least 2048 bits.",
+      fix: "Issue a new one, with an ECDSA key or an RSA key of at least 2048 bits.",
     };
   }
 }

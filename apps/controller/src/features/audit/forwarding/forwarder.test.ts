@@ -173,6 +173,6 @@ it("an HTTP collector that fails gets everything in the end, and the token", asy
 it.each([
   [["send-to", "http://siem.example.org/"], 2, /Use https/],
   [["stop-sending", "https://siem.example.org/"], 1, /was not found/],
-])("audit %j is refused with the cure", async (words, code, text) => {
+])("audit %j is refused with the fix", async (words, code, text) => {
   expect(await bulkhead(["audit", ...words])).toMatchObject({ code, err: expect.stringMatching(text) });
 });

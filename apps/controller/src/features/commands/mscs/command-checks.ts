@@ -45,7 +45,7 @@ function missingMember(policy: MscsPolicy, name: string): Missing | null {
 }
 
 export function missing(what: string, known: readonly string[]): Missing {
-  return { missing: what, cure: `Available: ${known.join(", ") || "none"}.` };
+  return { missing: what, fix: `Available: ${known.join(", ") || "none"}.` };
 }
 
 /** Commands that stop a service or remove a pair's protection require confirmation. `view` is null if the state is unknown. */
@@ -63,7 +63,7 @@ export function unconfirmed(
         ? `You must verify that ${order.object.name} is powered off`
         : `The command "${order.verb}" for ${order.object.name} must be confirmed`,
     reason,
-    cure: "Confirm the command to continue.",
+    fix: "Confirm the command to continue.",
   });
 }
 
@@ -85,6 +85,6 @@ export function refuseIfStillOnline(
   return createRefusal("B-order", commandObjects(policy.cluster, order), {
     message: `${object.name} is not off: its agent is connected`,
     reason: "If the pair continued without it, both nodes could write to the same disks.",
-    cure: `Repair the network between the nodes, because ${object.name} may still be serving clients. Only if you mean to take it out of service, power it off, wait until its agent disconnects, and confirm again.`,
+    fix: `Repair the network between the nodes, because ${object.name} may still be serving clients. Only if you mean to take it out of service, power it off, wait until its agent disconnects, and confirm again.`,
   });
 }

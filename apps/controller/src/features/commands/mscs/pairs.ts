@@ -56,10 +56,8 @@ export function pairOf(fleetCache: FleetCache, cluster: string): MscsPolicy | Mi
   const found = pairs.find((policy) => policy.cluster === cluster);
   if (found) return withoutEmptyGroups(found);
   const names = pairs.map((policy) => policy.cluster).join(", ");
-  const cure = names
-    ? `Deployed pairs: ${names}.`
-    : "No MSCS pair has been deployed yet; apply a fleet file.";
-  return { missing: `MSCS pair ${cluster}`, cure };
+  const fix = names ? `Deployed pairs: ${names}.` : "No MSCS pair has been deployed yet; apply a fleet file.";
+  return { missing: `MSCS pair ${cluster}`, fix };
 }
 
 /** The pair's connected nodes: the DC first, then the node with the best view. */
@@ -141,7 +139,7 @@ export function pairUnreachable(cluster: string): Refusal {
   return createRefusal("B-unreachable", [["mscs-cluster", cluster]], {
     message: `No node of pair ${cluster} is connected`,
     reason: "Only the agents of its nodes can reach Pacemaker.",
-    cure: "Check that the agents are running and can reach the controller, or run the command on a node (bulkhead-agent mscs).",
+    fix: "Check that the agents are running and can reach the controller, or run the command on a node (bulkhead-agent mscs).",
   });
 }
 
@@ -149,7 +147,7 @@ function tooLarge(node: string): Refusal {
   return createRefusal("B-limit", [["node", node]], {
     message: `${node}'s pair is too large for this query`,
     reason: `The query includes the pair's policy, and agents accept at most ${argumentLengthMax / 1000} kB.`,
-    cure: "Move some groups to another pair.",
+    fix: "Move some groups to another pair.",
   });
 }
 
@@ -157,7 +155,7 @@ function notAnswered(node: string, { code, message }: CommandResult): Refusal {
   return createRefusal(code === "refused" ? "B-refused" : "B-answer", [["node", node]], {
     message: `The request to ${node} did not succeed (${code})`,
     reason: withPeriod(message),
-    cure: "Check the pair's status, fix the cause, and try again.",
+    fix: "Check the pair's status, fix the cause, and try again.",
   });
 }
 
@@ -165,6 +163,6 @@ function notUnderstood(node: string, problem: string): Refusal {
   return createRefusal("B-answer", [["node", node]], {
     message: `${node} sent an invalid response`,
     reason: problem,
-    cure: `Update the agent on ${node}.`,
+    fix: `Update the agent on ${node}.`,
   });
 }

@@ -19,7 +19,7 @@ export async function plannedPair(
   planId: string,
 ): Promise<PlannedPair | { refusals: Refusal[] } | Missing> {
   const row = await db.plans.get(planId);
-  if (!row) return { missing: `Plan ${planId}`, cure: "Create a new one from the fleet file." };
+  if (!row) return { missing: `Plan ${planId}`, fix: "Create a new one from the fleet file." };
   const plan = row.report.plan;
   if (!plan)
     return { refusals: row.report.refusals.length > 0 ? row.report.refusals : [planUnreadable(planId)] };
@@ -27,5 +27,5 @@ export async function plannedPair(
   const policy = pairs.find((pair) => pair.cluster === cluster);
   if (policy) return { policy: withoutEmptyGroups(policy), row };
   const names = pairs.map((pair) => pair.cluster).join(", ");
-  return { missing: `MSCS pair ${cluster} in plan ${planId}`, cure: `The plan has ${names || "no pair"}.` };
+  return { missing: `MSCS pair ${cluster} in plan ${planId}`, fix: `The plan has ${names || "no pair"}.` };
 }

@@ -48,7 +48,7 @@ export function pairQueries(options: MscsServiceOptions): PairQueries {
       const names = fleetCache.nodes.map(({ name }) => name);
       const node = findName(names, wanted);
       if (node === null)
-        return { missing: `Node ${wanted}`, cure: `Enrolled nodes: ${names.join(", ") || "none"}.` };
+        return { missing: `Node ${wanted}`, fix: `Enrolled nodes: ${names.join(", ") || "none"}.` };
       const args = { enrolledAs: JSON.stringify(enrolledAs(options, node)) };
       const answer = await askNode(options, node, { verb: "mscs.adoption", args, read: readAdoption });
       if ("refusal" in answer) return { refusals: [answer.refusal] };

@@ -146,7 +146,7 @@ function stateUnknown(cluster: string): Refusal {
   return createRefusal("B-unreachable", [["mscs-cluster", cluster]], {
     message: `The current state of pair ${cluster} is unknown`,
     reason: "No node is reporting Pacemaker's state, so the prediction has no starting point.",
-    cure: "Reconnect its agents, or start from the planned state (from: planned).",
+    fix: "Reconnect its agents, or start from the planned state (from: planned).",
   });
 }
 

@@ -33,7 +33,7 @@ export function packetRefusal({ cluster, protocol, from, to }: FilterRequest): R
   return createRefusal("B-packet", [["wlbs-cluster", cluster]], {
     message: `"${from}" to "${to}" does not describe a valid ${protocol} packet`,
     reason: "Hosts filter packets by their addresses and ports.",
-    cure: packetHint,
+    fix: packetHint,
   });
 }
 
@@ -42,9 +42,9 @@ function unexpectedTarget(verb: string, target: string | null): Refusal | null {
   return badTarget(`wlbs ${verb} applies to the whole host and takes no port rule`, "Omit the target.");
 }
 
-function badTarget(message: string, cure: string): Refusal {
+function badTarget(message: string, fix: string): Refusal {
   const reason = "Port rule commands identify the rule by virtual IP and port.";
-  return createRefusal("B-rule-target", [["wlbs-cluster", "wlbs"]], { message, reason, cure });
+  return createRefusal("B-rule-target", [["wlbs-cluster", "wlbs"]], { message, reason, fix });
 }
 
 function unexpectedDeadline(verb: string, deadlineS: number | null): Refusal | null {
@@ -52,7 +52,7 @@ function unexpectedDeadline(verb: string, deadlineS: number | null): Refusal | n
   return createRefusal("B-rule-target", [["wlbs-cluster", "wlbs"]], {
     message: `wlbs ${verb} takes no deadline`,
     reason: "Only drainstop waits for connections to close.",
-    cure: "Omit the deadline, or use drainstop.",
+    fix: "Omit the deadline, or use drainstop.",
   });
 }
 
@@ -67,6 +67,6 @@ function unconfirmed(
   return createRefusal("B-confirm", [["wlbs-cluster", cluster]], {
     message: `${verb} on ${cluster} affects ${hosts} at once`,
     reason: [leavesNobody, ...users].join(" "),
-    cure: "Name one host, or confirm that you mean all of them.",
+    fix: "Name one host, or confirm that you mean all of them.",
   });
 }

@@ -65,7 +65,7 @@ async function moveWorker(
   if (!worker || !service)
     return {
       missing: `worker ${request.worker} in ${cluster}`,
-      cure: `The fleet file names ${formatList(names) || "none"}.`,
+      fix: `The fleet file names ${formatList(names) || "none"}.`,
     };
   const to = request.to === null ? null : (place.nodes[0] ?? null);
   const args = { cluster, worker: worker.name, ...(to !== null && { to }) };

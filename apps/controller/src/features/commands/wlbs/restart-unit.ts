@@ -65,7 +65,7 @@ async function restart(options: Options, actor: Actor, request: RestartRequest) 
   if (!known.includes(unit))
     return {
       missing: `Unit ${unit} of ${cluster}`,
-      cure: `Only the unit of a port rule or worker can be restarted. The fleet file names ${formatList(known) || "none"}.`,
+      fix: `Only the unit of a port rule or worker can be restarted. The fleet file names ${formatList(known) || "none"}.`,
     };
   const targets = verdictsOf(options, { policy, unit }).filter(({ node, failures }) =>
     host === null ? failures.length > 0 : node === host,

@@ -3,7 +3,7 @@
 import type { Actor, ApiContext, CommandOutcome, Missing, WlbsCommandRequest } from "@bulkhead/api";
 import { unconfirmedText } from "@bulkhead/core/evidence";
 import { findName, formatList, type Refusal } from "@bulkhead/core/fleet";
-import { cureWith } from "@bulkhead/core/problems";
+import { fixWith } from "@bulkhead/core/problems";
 import {
   commandedRules,
   keepalivedLabel,
@@ -153,7 +153,7 @@ function startRefusals(policy: WlbsPolicy, options: WlbsServiceOptions): Refusal
     switchRefusal(policy.cluster, {
       message: `keepalived has the virtual IPs of ${policy.cluster}, on ${formatList(running.map(keepalivedLabel))}`,
       reason: "A started host would answer for the same addresses, and connections would fail.",
-      ...cureWith`To take over, ${{ kind: "switch", cluster: policy.cluster }}.`,
+      ...fixWith`To take over, ${{ kind: "switch", cluster: policy.cluster }}.`,
     }),
   ];
 }
@@ -193,16 +193,16 @@ export function resolveTargets(
   const byId = policy.hosts.find(({ hostId }) => String(hostId) === host)?.node;
   const found = findName(names, host) ?? byId;
   if (found !== undefined) return { policy, nodes: [found] };
-  return { missing: `host ${host} in WLBS cluster ${cluster}`, cure: `Its hosts are ${names.join(", ")}.` };
+  return { missing: `host ${host} in WLBS cluster ${cluster}`, fix: `Its hosts are ${names.join(", ")}.` };
 }
 
 export function noCluster(fleetCache: FleetCache, cluster: string): Missing {
   const known = wlbsClusters(fleetCache.applied?.plan).map((one) => one.cluster);
-  const cure =
+  const fix =
     known.length > 0
       ? `Deployed clusters: ${known.join(", ")}.`
       : "No WLBS cluster has been deployed yet; apply a fleet file.";
-  return { missing: `WLBS cluster ${cluster}`, cure };
+  return { missing: `WLBS cluster ${cluster}`, fix };
 }
 
 async function auditMissing(

@@ -1,5 +1,6 @@
 /** Checks on the machines of a new pair that only the controller can make. */
-import type { Refusal } from "@bulkhead/core/fleet";
+
+import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
 import { clockSkewFix, clockSkewText, maxClockSkewMs } from "@bulkhead/core/mscs";
 import type { Plan } from "@bulkhead/core/plan";
 import { mscsPairs } from "../../../base/plan-clusters.ts";
@@ -18,15 +19,16 @@ export function clockRefusals(plan: Plan, live: LiveFleet): Refusal[] {
 }
 
 function clockRefusal(cluster: string, node: string, aheadMs: number): Refusal {
-  return {
-    rule: "B-clock",
-    severity: "error",
-    objects: [
+  return createRefusal(
+    "B-clock",
+    [
       { kind: "mscs-cluster", name: cluster },
       { kind: "node", name: node },
     ],
-    message: `The clock of ${node} is ${clockSkewText(aheadMs)} the controller's`,
-    reason: `A pair's certificates, failback windows and history depend on its clocks, so they must be accurate to within ${maxClockSkewMs / 1000} s.`,
-    cure: `${clockSkewFix} Then apply again.`,
-  };
+    {
+      message: `The clock of ${node} is ${clockSkewText(aheadMs)} the controller's`,
+      reason: `A pair's certificates, failback windows and history depend on its clocks, so they must be accurate to within ${maxClockSkewMs / 1000} s.`,
+      fix: `${clockSkewFix} Then apply again.`,
+    },
+  );
 }

@@ -123,6 +123,6 @@ function formerRefusal(node: string, standing: KnownMachine["standing"]): Refusa
       ? `${node} was revoked and is no longer enrolled`
       : `This machine was replaced: another machine is now ${node}`,
     reason: "It is no longer part of the fleet, and its keys are not accepted.",
-    cure: 'Remove the agent with "bulkhead-agent uninstall", or run the install command with a token for a new name.',
+    fix: 'Remove the agent with "bulkhead-agent uninstall", or run the install command with a token for a new name.',
   });
 }

@@ -44,7 +44,7 @@ export async function checkBackups(
         ...createRefusal("B-backup", [["fleet", `mscs.${cluster}.groups.${group}.backup`]], {
           message: isError ? `Bulkhead cannot back up ${id}` : `The backups of ${id} may run out of room`,
           reason: message,
-          cure: fix,
+          fix,
         }),
         severity: isError ? "error" : "warn",
       }),

@@ -3,11 +3,11 @@ import { foreignFix } from "@bulkhead/core/doctor";
 import { managedDatabases } from "@bulkhead/core/fields";
 import { createRefusal, defineMessages, type Message, type Refusal, render } from "@bulkhead/core/fleet";
 import { utcSecond } from "@bulkhead/core/format";
-import { type Cure, cureBy, cureWith, showProblems } from "@bulkhead/core/problems";
+import { fixBy, fixWith, showProblems, type WrittenFix } from "@bulkhead/core/problems";
 import { jobLabel, type LockHolder } from "../../jobs/job-kind.ts";
 import { type Database, observe, type Sources } from "../database.ts";
 
-export type Objection = Message<Cure & { reason: string }>;
+export type Objection = Message<WrittenFix & { reason: string }>;
 
 const names = ({ pair, group }: Database): { cluster: string; group: string } => ({
   cluster: pair.cluster,
@@ -17,76 +17,76 @@ const names = ({ pair, group }: Database): { cluster: string; group: string } =>
 export const objection = defineMessages({
   busy: (holder: LockHolder) => ({
     reason: `It must wait for ${jobLabel(holder)}.`,
-    ...cureBy("Wait for that job, or cancel it", { kind: "show", what: "job", name: holder.id }),
+    ...fixBy("Wait for that job, or cancel it", { kind: "show", what: "job", name: holder.id }),
   }),
   "no-backups": (database: Database) => ({
     reason: "Bulkhead does not take its backups.",
-    ...cureWith`${{ kind: "database", verb: "setUp", ...names(database) }}.`,
+    ...fixWith`${{ kind: "database", verb: "setUp", ...names(database) }}.`,
   }),
   "no-source": () => ({
     reason: "It follows no other server.",
-    cure: "To move a database in, set follow on the resource in the fleet file.",
+    fix: "To move a database in, set follow on the resource in the fleet file.",
   }),
   unreachable: (node: string) => ({
     reason: `${node} is not connected to the controller.`,
-    cure: "Bring it back, or replace it.",
+    fix: "Bring it back, or replace it.",
   }),
   "old-agent": (node: string) => ({
     reason: `The agent on ${node} is too old.`,
-    ...cureWith`${{ kind: "updateAgent", node }}.`,
+    ...fixWith`${{ kind: "updateAgent", node }}.`,
   }),
   "no-report": () => ({
     reason: "The pair has no quorum, or its nodes are not reporting.",
-    ...cureBy("Find the cause", showProblems),
+    ...fixBy("Find the cause", showProblems),
   }),
   maintenance: (cluster: string) => ({
     reason: "The pair is in maintenance mode.",
-    ...cureWith`${{ kind: "pair", verb: "maintenanceOff", cluster }} first.`,
+    ...fixWith`${{ kind: "pair", verb: "maintenanceOff", cluster }} first.`,
   }),
   "node-not-up": (node: string, state: string) => ({
     reason: `${node} is ${state}, and the job needs both nodes.`,
-    cure: state === "paused" ? "Resume it first." : "Bring it back first.",
+    fix: state === "paused" ? "Resume it first." : "Bring it back first.",
   }),
-  "no-primary": () => ({ reason: "It has no running primary.", ...cureBy("Find the cause", showProblems) }),
+  "no-primary": () => ({ reason: "It has no running primary.", ...fixBy("Find the cause", showProblems) }),
   following: () => ({
     reason: "It still follows its source.",
-    cure: "Cut over first, or use the source's own backups.",
+    fix: "Cut over first, or use the source's own backups.",
   }),
   "is-primary": (node: string) => ({
     reason: `It follows no source any more: ${node} is its primary.`,
-    cure: "Point its clients at it.",
+    fix: "Point its clients at it.",
   }),
   "has-own-data": (database: Database, node: string) => ({
     reason: `It takes writes on ${node}, and a new copy would lack them.`,
-    ...cureWith`If you no longer need these writes, ${{ kind: "group", verb: "offline", ...names(database) }} first.`,
+    ...fixWith`If you no longer need these writes, ${{ kind: "group", verb: "offline", ...names(database) }} first.`,
   }),
   "source-down": () => ({
     reason: "The source has no reachable primary, so the current copy may be the only one.",
-    cure: "Start the source, or cut over to the current copy.",
+    fix: "Start the source, or cut over to the current copy.",
   }),
   future: (at: number) => ({
     reason: `${utcSecond(at)} is in the future.`,
-    cure: "Name an earlier time, or none for the end of the archive.",
+    fix: "Name an earlier time, or none for the end of the archive.",
   }),
   unconfirmed: (id: string) => ({
     reason: "A restore replaces its data, and was not confirmed.",
-    cure: `Confirm it with the service's ID, ${id}.`,
+    fix: `Confirm it with the service's ID, ${id}.`,
   }),
   "not-planned": (message: string) => ({
     reason: message,
-    cure: "Check the time, the repository and its key, and try again.",
+    fix: "Check the time, the repository and its key, and try again.",
   }),
   "no-room": (node: string, shortage: string) => ({
     reason: `${node} could not copy the restored data. ${shortage}`,
-    cure: "Both nodes keep their current data, so each needs room for a second copy.",
+    fix: "Both nodes keep their current data, so each needs room for a second copy.",
   }),
   "other-stanza": (id: string, stanza: string) => ({
     reason: `The newest backups in its repository are in the stanza ${stanza}.`,
-    cure: foreignFix(id, stanza),
+    fix: foreignFix(id, stanza),
   }),
   "kept-offline": (job: LockHolder) => ({
     reason: `Its data is being replaced by ${jobLabel(job)}, which brings it online afterward.`,
-    ...cureBy("Wait for that job", { kind: "show", what: "job", name: job.id }),
+    ...fixBy("Wait for that job", { kind: "show", what: "job", name: job.id }),
   }),
 });
 

@@ -113,8 +113,8 @@ export async function planCutover(
   const hasNoAnswer = answers.every(({ comparison }) => comparison === null);
   if (unchecked && hasNoAnswer) return refused(unchecked);
   const { findings, settings, clients } = mergedComparison(answers);
-  const { reason = "", cure = "" } = unchecked ? render(unchecked) : {};
-  const missing = unchecked ? [{ isError: true, message: reason, fix: cure }] : [];
+  const { reason = "", fix = "" } = unchecked ? render(unchecked) : {};
+  const missing = unchecked ? [{ isError: true, message: reason, fix }] : [];
   return { findings: [...findings, ...missing], settings, clients };
 }
 

@@ -35,7 +35,7 @@ export async function commandGroup(
   const object = { kind: "group", name: group.name } as const;
   const order = { verb, object, to: null, mode: null, deadlineS: null };
   const answer = await mscs.command(actor, { cluster: pair.cluster, order, confirm: true, isForJob: true });
-  if ("missing" in answer) return verbatim(answer.cure);
+  if ("missing" in answer) return verbatim(answer.fix);
   if ("refusals" in answer) return verbatim(answer.refusals.map(refusalLine).join(" "));
   return answer.state === "running" || answer.state === "done" ? null : verbatim(answer.message);
 }

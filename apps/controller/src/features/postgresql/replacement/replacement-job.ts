@@ -44,7 +44,7 @@ const say = defineMessages({
   "not-archived": () => "No primary has archived its latest WAL, so the restore uses the archive as it is.",
   switching: (id: string) => ({
     reason: `The data of ${id} is being switched, and stopping now would leave it offline.`,
-    cure: "Wait for the job. You can cancel it whenever a step is blocked.",
+    fix: "Wait for the job. You can cancel it whenever a step is blocked.",
   }),
   "no-room": (node: string, shortage: string) => `${node} could not copy the restored data. ${shortage}`,
   "left-behind": () => "This step may have been done in part. Check the database with bulkhead status.",

@@ -2,7 +2,7 @@
 import { randomBytes, randomUUID } from "node:crypto";
 import type { Actor, CreatedDatabase } from "@bulkhead/api";
 import { type AuditEvent, requestedSuffix } from "@bulkhead/core/audit";
-import { createRefusal, type Refusal, render } from "@bulkhead/core/fleet";
+import { createRefusal, type Refusal, type RefusalText, render } from "@bulkhead/core/fleet";
 import { connectionUri } from "@bulkhead/core/mscs";
 import { secretMasker } from "@bulkhead/core/secrets";
 import { eventBy, refusalDetail } from "../../../base/audit-events.ts";
@@ -31,7 +31,7 @@ export async function createDatabase(
       outcome,
       detail: { id: requestId, cluster: pair.cluster, name, isForReplication, ...detail },
     });
-  const refusals = (text: Pick<Refusal, "message" | "reason" | "cure">): Refusal[] => [
+  const refusals = (text: RefusalText): Refusal[] => [
     createRefusal("B-database-job", objectsOf(database), text),
   ];
   const holder = runner.lockHolder({ clusters: [pair.cluster], nodes: [] });

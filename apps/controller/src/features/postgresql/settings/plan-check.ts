@@ -1,5 +1,12 @@
 /** B-database: has both nodes' PostgreSQL check what a plan changes in a database's settings, clients and source. */
-import { createRefusal, groupBy, isSameJson, type Refusal, render } from "@bulkhead/core/fleet";
+import {
+  createRefusal,
+  groupBy,
+  isSameJson,
+  type Refusal,
+  type RefusalText,
+  render,
+} from "@bulkhead/core/fleet";
 import { type DeclaredChange, declaredChanges, type MscsPolicy, type Source } from "@bulkhead/core/mscs";
 import { type Plan, withoutEmptyGroups } from "@bulkhead/core/plan";
 import { secretMasker } from "@bulkhead/core/secrets";
@@ -36,7 +43,7 @@ async function checkChange(sources: Sources, pair: MscsPolicy, change: DeclaredC
     })),
   );
   const masked = password ? secretMasker([password]) : (text: string): string => text;
-  const refusal = (isError: boolean, text: Pick<Refusal, "message" | "reason" | "cure">): Refusal => ({
+  const refusal = (isError: boolean, text: RefusalText): Refusal => ({
     ...createRefusal("B-database", objectsOf(database), text),
     severity: isError ? "error" : "warn",
   });

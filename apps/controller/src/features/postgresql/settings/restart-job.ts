@@ -1,6 +1,6 @@
 /** The job that restarts a replicated database on request. It shares the kind `database` with restores and cutovers. */
 import type { Actor } from "@bulkhead/api";
-import { createRefusal, type Refusal, render, verbatim } from "@bulkhead/core/fleet";
+import { createRefusal, type Refusal, type RefusalText, render, verbatim } from "@bulkhead/core/fleet";
 import { followersOf, peerOf } from "@bulkhead/core/mscs";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import { eventBy, systemEvent } from "../../../base/audit-events.ts";
@@ -100,7 +100,7 @@ export class RestartJob implements JobKind {
 
   #refusal(database: Database): Refusal | null {
     const { id, pair } = database;
-    const refusal = (text: Pick<Refusal, "message" | "reason" | "cure">): Refusal =>
+    const refusal = (text: RefusalText): Refusal =>
       createRefusal("B-database-job", objectsOf(database), text);
     const other = this.#sources.runner.running(this.name).find(({ row }) => row.subject === id);
     if (other || this.#starting.has(id)) return refusal(render(say("busy", id, other?.row ?? null)));

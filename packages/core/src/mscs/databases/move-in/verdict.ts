@@ -4,7 +4,7 @@ import type { DatabaseFinding } from "../messages.ts";
 import { mergeComparisons } from "./compare.ts";
 import type { CarryOver, Comparison } from "./facts.ts";
 
-export type Objection = Message<{ reason: string; cure: string }>;
+export type Objection = Message<{ reason: string; fix: string }>;
 
 /** `comparison` is null if the node could not compare, and `error` then says why. */
 export interface NodeComparison {
@@ -22,7 +22,7 @@ const say = defineMessages({
       findings.length > shown.length ? ` There are ${findings.length - shown.length} more differences.` : "";
     return {
       reason: `${shown.map(({ message }) => message).join(" ")}${rest}`,
-      cure: [...new Set(shown.map(({ fix }) => fix))].join(" "),
+      fix: [...new Set(shown.map(({ fix }) => fix))].join(" "),
     };
   },
   "not-carried-over": (id: string, { settings, clients }: CarryOver) => {
@@ -33,12 +33,12 @@ const say = defineMessages({
     ];
     return {
       reason: reasons.filter(Boolean).join(" "),
-      cure: `To carry that over, run: bulkhead database cutover ${shellWord(id)} --prepare`,
+      fix: `To carry that over, run: bulkhead database cutover ${shellWord(id)} --prepare`,
     };
   },
   unchecked: (node: string, error: string) => ({
     reason: `${node} could not compare itself with the source. ${withPeriod(error)}`,
-    cure: "Fix that, and try again while the source is running.",
+    fix: "Fix that, and try again while the source is running.",
   }),
 });
 
