@@ -1,6 +1,5 @@
 /** The import from keepalived: pasted and uploaded files become a cluster in the draft, and its plan is accepted. */
 import { generateKeyPairSync } from "node:crypto";
-import { supportedFeatures } from "@bulkhead/testkit/agent-features";
 import { expect, type Page, test } from "@playwright/test";
 import { signIn } from "./session.ts";
 
@@ -33,7 +32,7 @@ test.beforeAll(async ({ browser }) => {
   for (const [name, address] of Object.entries(machines)) {
     const { token } = (await call("nodes.createToken", { name })).result.data.json;
     const addresses = [{ interface: "eth0", address, prefixLength: 24 }];
-    const agent = { agentVersion: "0.3.0", understands: supportedFeatures, servicesSeen: [] };
+    const agent = { agentVersion: "0.3.0", servicesSeen: [] };
     const inventory = { machineId: name, hostname: name, kernel: "6", addresses, ...agent };
     const keys = {
       signingKey: text(generateKeyPairSync("ed25519")),

@@ -19,4 +19,8 @@ export const acceptedChanges: readonly AcceptedChange[] = [
       "bulkhead maintenance end: removed",
     ],
   },
+  {
+    reason: "mscs.agentForm shares its type with the fleet file's fields, and never returned this key.",
+    changes: ["> later: removed"],
+  },
 ];

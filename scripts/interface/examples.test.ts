@@ -1,6 +1,5 @@
 /** The example fleet files of every release still plan. */
 import fs from "node:fs";
-import { supportedFeatures } from "@bulkhead/core/fields";
 import { type InventoryNode, planFleet } from "@bulkhead/core/plan";
 import { parseFleet } from "@bulkhead/spec";
 import { expect, it } from "vitest";
@@ -33,7 +32,6 @@ function nodes(isLab: boolean): InventoryNode[] {
     cards: ["eth0", "hb0"],
     servicesSeen: [],
     agentVersion: "checkout",
-    understands: [...supportedFeatures],
     online: true,
   }));
 }

@@ -1,5 +1,4 @@
 /** Only the field and command tables of both tiers, for code that reads policies without applying them. */
-export * from "./agent-features.ts";
 export * from "./mscs/commands/table.ts";
 export { databaseNameHint, databaseNamePattern } from "./mscs/databases/fields.ts";
 export * from "./mscs/fields.ts";

@@ -40,36 +40,34 @@ const patchVerbs = [
  * - `mscs.inspect`: `policy` is an `MscsPolicy` as JSON. Returns the node facts that core's `validatePair` needs, or
  *   just their readiness part if `only` is "readiness".
  * - `mscs.agents`: returns the installed OCF agents or, given `agent`, that agent's metadata as fields.
- * - `patch.*`: only for agents that understand `patchRuns`. `patch.check` and `patch.start` take `update` and
+ * - `patch.*`: `patch.check` and `patch.start` take `update` and
  *   optionally `script`. `patch.start` and `patch.status` take the update's `id`, and `patch.status` returns a
  *   `PatchReport`. `patch.reboot` takes the `bootId` of the boot to end.
- * - `patch.release`: only for agents that support `releases`. It is `patch.start` for a `ReleaseCall`, given as JSON in `call`. Its
+ * - `patch.release`: it is `patch.start` for a `ReleaseCall`, given as JSON in `call`. Its
  *   `patch.check` has the `update` "release".
- * - `mscs.fence`, `mscs.wiring`, `mscs.rejoin` and `patch.crash`: only for agents that understand `drills`. `mscs.fence` returns the `FenceReport`
+ * - `mscs.fence`, `mscs.wiring`, `mscs.rejoin` and `patch.crash`: `mscs.fence` returns the `FenceReport`
  *   for an `id`. Given a `target`, it starts fencing that node, which must be drained unless `isServing` is "true". `mscs.wiring`
  *   returns `FenceWiring`. `mscs.rejoin` starts a Pacemaker that fencing has shut out.
  *   `patch.crash` is `patch.reboot` without a shutdown.
- * - `node.pools`, `mscs.handover` and `mscs.awaitWrites`: only for agents that support `poolPauses`. The first takes a `PoolRequest` as JSON
+ * - `node.pools`, `mscs.handover` and `mscs.awaitWrites`: the first takes a `PoolRequest` as JSON
  *   in `request`. The second steers the operation `id`, if its order had `handover`: see `handover.ts` in `agents/mscs`. The third
  *   returns once the PostgreSQL of `group` accepts writes on that node, or after `limitMs`. `mscs.holdDemotion` comes with them: see
  *   `demotion-hold.ts` in `agents/mscs`.
- * - `mscs.backup`: returns the `BackupReport` of a `group` that runs on the node. Only for agents that support `backupChecks`.
- * - `keepalived.*`: only for agents that understand `keepalivedSwitch`. `keepalived.inspect` takes `ask`, a list of addresses to
+ * - `mscs.backup`: returns the `BackupReport` of a `group` that runs on the node.
+ * - `keepalived.*`: `keepalived.inspect` takes `ask`, a list of addresses to
  *   send ARP requests for, separated by spaces. `keepalived.switch` takes `step`. See `keepalived.ts`.
- * - `node.bundle`: returns the applied `BundleEnvelope`. Only for agents whose hello includes `appliedDigest`.
- * - `node.database`: `request` is a `DatabaseRequest` as JSON. Only for agents that support `managedDatabases`.
- * - `node.inspect`: `query` is a `MachineQuery` as JSON. Returns a `MachineReport`. Only for agents that support `nodeInspection`.
- * - `node.logs`: `query` is a `JournalQuery` as JSON. Returns a `JournalPage`. Only for agents that support `nodeLogs`.
- * - `node.observe`: does nothing but name a stamp. With `depth` "health", it first runs its checks again. Only for agents whose
- *   reports have stamps.
- * - `node.restartUnit`: restarts `unit`, which a port rule of the applied policy must name. Only for agents that support `unitRestarts`.
- * - `node.survey` and `mscs.testDevice`: only for agents that support `nodeSurvey`. The first returns a `Survey`, optionally of an
- *   `address` and a site's `url`, which older agents ignore. The second asks a fence `device`, given as JSON, whether `target` is on. `sealed` has its password.
+ * - `node.bundle`: returns the applied `BundleEnvelope`.
+ * - `node.database`: `request` is a `DatabaseRequest` as JSON.
+ * - `node.inspect`: `query` is a `MachineQuery` as JSON. Returns a `MachineReport`.
+ * - `node.logs`: `query` is a `JournalQuery` as JSON. Returns a `JournalPage`.
+ * - `node.observe`: does nothing but name a stamp. With `depth` "health", it first runs its checks again.
+ * - `node.restartUnit`: restarts `unit`, which a port rule of the applied policy must name.
+ * - `node.survey` and `mscs.testDevice`: the first returns a `Survey`, optionally of an
+ *   `address` and a site's `url`. The second asks a fence `device`, given as JSON, whether `target` is on. `sealed` has its password.
  * - `node.update`: `order` is the signed update command as JSON. Only for agents whose inventory includes `release`.
  *   The response confirms that the update has started, and the next inventory has the outcome.
- * - `node.usage`: returns a `UsageReport`, without counting updates if `updates` is "skip". Only for agents that support `nodeUsage`.
- * - `outside.check`: `checks` is a list of `OutsideCheck` as JSON. Returns a `CheckResult` for each. Only for agents that
- *   understand `outsideChecks`.
+ * - `node.usage`: returns a `UsageReport`, without counting updates if `updates` is "skip".
+ * - `outside.check`: `checks` is a list of `OutsideCheck` as JSON. Returns a `CheckResult` for each.
  */
 export const commandVerbs = [
   ...wlbsVerbs.map((verb) => `wlbs.${verb}` as const),

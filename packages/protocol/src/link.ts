@@ -74,8 +74,6 @@ const inventoryReport = z.object({
   ),
   /** The names of all NICs except `lo`, with or without an address. Older agents omit this. */
   cards: rows(name).exactOptional(),
-  /** The policy features that the agent supports beyond version 0.1.0; see `agent-features.ts` in core. */
-  understands: rows(name).exactOptional(),
   /** The agent's directory in `/opt/bulkhead/releases`. Omitted if it is too old to update itself or is installed elsewhere. */
   release: name.exactOptional(),
   /** The role that the machine was last prepared for. */
@@ -225,6 +223,8 @@ export const toController = z.discriminatedUnion("type", [
     node: name,
     nonce: idText,
     signature,
+    /** See `agent-level.ts` in core. Agents up to 0.6.0 send none. */
+    level: count.exactOptional(),
     appliedGeneration: reportedGeneration,
     /** Hex SHA-256 of the applied bundle's signed bytes. Two databases may have issued the same generation. */
     appliedDigest: idText.exactOptional(),

@@ -45,7 +45,7 @@ function machine(name: string, last: number, running: { service?: Service; more?
   });
   const servicesSeen = running.service ? [running.service] : [];
   const cards = ["eth0", "eth1"];
-  const agent = { agentVersion: "0.3.0", understands: ["watchdog fencing"] };
+  const agent = { agentVersion: "0.3.0" };
   return { name, machineId: name, addresses, cards, servicesSeen, ...agent, online: true };
 }
 

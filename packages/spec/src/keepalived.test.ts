@@ -1,5 +1,4 @@
 /** The import of keepalived's configuration, from its text to an accepted plan. */
-import { supportedFeatures } from "@bulkhead/core/fields";
 import type { Machine } from "@bulkhead/core/keepalived";
 import { configuredVips } from "@bulkhead/core/keepalived/parser";
 import { planFleet } from "@bulkhead/core/plan";
@@ -17,7 +16,6 @@ function errorsOf({ fleetFile }: KeepalivedImport, enrolled: Machine[] = machine
     servicesSeen: [],
     agentVersion: "0.3.0",
     online: true,
-    understands: [...supportedFeatures],
   };
   const nodes = enrolled.map(({ name, addresses }) => ({
     name,

@@ -27,7 +27,7 @@ function settings(field: Field): fc.Arbitrary<Record<string, unknown>> {
   const mayBeNull =
     !field.isRequired && field.fallback === null && !["parameters", "port"].includes(field.kind);
   return (mayBeNull ? fc.option(value) : value).map((given) =>
-    field.later && isSameJson(given, defaultOf(field, {})) ? {} : { [field.name]: given },
+    field.isSparse && isSameJson(given, defaultOf(field, {})) ? {} : { [field.name]: given },
   );
 }
 

@@ -1,6 +1,5 @@
 /** A fleet with awkward names is read, written and planned like the same fleet with ordinary names. */
 
-import { supportedFeatures } from "@bulkhead/core/fields";
 import { compileCib } from "@bulkhead/core/mscs";
 import { type Intent, type Plan, planFleet } from "@bulkhead/core/plan";
 import { awkwardNames, type FleetNames, fleetFileWith } from "@bulkhead/core/plan/testing/names";
@@ -55,7 +54,6 @@ function outcomes(fleets: readonly FleetNames[], suffix: string) {
         addresses: [{ interface: part.slice(0, 15), address: `10.77.0.${index + 1}`, prefixLength: 24 }],
         servicesSeen: [],
         agentVersion: "0.3.0",
-        understands: [...supportedFeatures],
         online: true,
       })),
     };

@@ -1,5 +1,4 @@
 /** Allowed sources of a port rule, from the fleet file to the plan. */
-import { supportedFeatures } from "@bulkhead/core/fields";
 import { changesBetween, type Intent, type Plan, type PlanReport, planFleet } from "@bulkhead/core/plan";
 import { wlbsPolicy } from "@bulkhead/core/schema";
 import { expect, test } from "vitest";
@@ -20,10 +19,7 @@ function read(text: string): Intent {
   return result.intent;
 }
 
-function plan(
-  rule: string,
-  { understands = supportedFeatures, parent = null as Plan | null } = {},
-): PlanReport {
+function plan(rule: string, { parent = null as Plan | null } = {}): PlanReport {
   const addresses = [{ interface: "eth0", address: "10.77.0.1", prefixLength: 24 }];
   const node = {
     name: "web-1",
@@ -35,7 +31,7 @@ function plan(
   };
   return planFleet({
     intent: read(fleet(rule)),
-    inventory: { nodes: [{ ...node, understands: [...understands] }] },
+    inventory: { nodes: [node] },
     parent: parent && { hash: "h", plan: parent },
   });
 }
@@ -73,16 +69,6 @@ test("the plan describes the change, and its policy is valid in the wire format"
   expect(wlbsPolicy.parse(policy?.service === "wlbs" && policy.wlbs).rules[0]?.sources).toEqual([
     "192.0.2.0/24",
   ]);
-});
-
-test("older agents block only a plan that uses sources", () => {
-  expect(plan("", { understands: [] }).plan).not.toBeNull();
-  expect(plan("sources: [192.0.2.0/24]", { understands: [] }).refusals).toContainEqual(
-    expect.objectContaining({
-      rule: "B-agent",
-      message: "The agent on web-1 does not support the field sources of port rules",
-    }),
-  );
 });
 
 test("the plan names the sources of a new rule", () => {

@@ -221,7 +221,7 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
     fixes: ["fleet", "people"],
     mscs: ["probes", "fixes", "fleet", "format", "released", "secrets"],
     secrets: ["fleet"],
-    plan: ["probes", "fixes", "fleet", "wlbs", "mscs", "secrets", "agent-features.ts"],
+    plan: ["probes", "fixes", "fleet", "wlbs", "mscs", "secrets"],
     services: ["probes", "fixes", "fleet", "format", "mscs", "released", "wlbs"],
     history: ["services"],
     keepalived: ["probes", "fleet", "plan", "secrets", "wlbs"],
@@ -247,9 +247,8 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
     problems: ["fixes", "fleet", "format", "mscs", "people", "services"],
     incidents: ["audit", "fleet", "format", "mscs", "problems", "services", "wlbs"],
     contacts: ["fleet", "format", "incidents"],
-    "fields.ts": ["wlbs", "mscs", "agent-features.ts", "node-units.ts"],
+    "fields.ts": ["wlbs", "mscs", "node-units.ts"],
     "node-units.ts": ["fleet", "plan", "probes", "wlbs"],
-    "agent-features.ts": ["fleet", "wlbs", "mscs"],
     "schema.ts": ["evidence", "fleet", "wlbs", "mscs", "outside", "doctor", "pools", "proposal"],
     pools: ["fleet", "format", "mscs", "plan"],
     firewall: ["fleet"],
@@ -269,7 +268,7 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
       "wlbs",
     ],
     deployments: ["probes", "fleet", "mscs", "plan", "services", "wlbs"],
-    outside: ["probes", "fleet", "mscs", "plan", "released", "services", "wlbs", "agent-features.ts"],
+    outside: ["probes", "fleet", "mscs", "plan", "released", "services", "wlbs"],
   };
   const wrong = files
     .filter(({ name }) => name.startsWith("packages/core/src/"))

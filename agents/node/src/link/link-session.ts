@@ -2,7 +2,7 @@
  * The agent's side of the link protocol: a handshake, then messages. Any protocol violation closes the connection,
  * and the underlying client reconnects automatically. Holds no policy and no timer except the handshake timeout.
  */
-import type { Refusal } from "@bulkhead/core/fleet";
+import { currentAgentLevel, type Refusal } from "@bulkhead/core/fleet";
 import type { Environment, LinkClient, LinkClientOptions } from "@bulkhead/net";
 import {
   type AgentIdentity,
@@ -68,7 +68,14 @@ export function newHello(identity: Identity, challenge: string) {
   const { node, signingKey } = identity;
   const handshake: Handshake = { node, challenge, nonce: newNonce() };
   const signature = signHello(handshake, signingKey);
-  const hello = { type: "hello", node, nonce: handshake.nonce, signature, appliedGeneration: 0 } as const;
+  const hello = {
+    type: "hello",
+    node,
+    nonce: handshake.nonce,
+    signature,
+    level: currentAgentLevel,
+    appliedGeneration: 0,
+  } as const;
   return { hello, handshake };
 }
 

@@ -2,7 +2,6 @@
 
 import { readFileSync } from "node:fs";
 import { hostname, networkInterfaces, release } from "node:os";
-import { supportedFeatures } from "@bulkhead/core/fields";
 import { canonicalAddress, type LowDisk } from "@bulkhead/core/fleet";
 import type { FailedUpdate, InventoryReport, SystemFacts } from "@bulkhead/protocol";
 import type { RunCommand } from "@bulkhead/runtime";
@@ -50,7 +49,6 @@ export function createSystemReader(options: SystemReaderOptions): SystemReader {
       ...(detect?.isRoutine && watchedFaults(options)),
       addresses: localAddresses(),
       cards: networkInterfaceNames(),
-      understands: [...supportedFeatures],
       ...updates(options),
       servicesSeen: await services.read(detect),
     }),

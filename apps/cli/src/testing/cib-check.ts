@@ -3,7 +3,6 @@
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { supportedFeatures } from "@bulkhead/core/fields";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { type Inventory, planFleet } from "@bulkhead/core/plan";
@@ -32,7 +31,6 @@ export function planned(fleetFile: string): { policy: MscsPolicy | null; refusal
     addresses: [{ interface: "eth0", address: `198.51.100.${index + 1}`, prefixLength: 24 }],
     servicesSeen: [],
     agentVersion: "0.3.0",
-    understands: [...supportedFeatures],
     cards: ["eth0", ...[...fleetFile.matchAll(/ interface: (\S+)/g)].map(([, nic = ""]) => nic)],
     online: true,
   }));

@@ -1,5 +1,4 @@
 /** A whole controller in which everything has an awkward name. The story fails if the controller logs an error. */
-import { supportedFeatures } from "@bulkhead/core/fields";
 import { sampleGroupView, sampleResourceView } from "@bulkhead/core/mscs/testing/sample";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import { fleetFileWith } from "@bulkhead/core/plan/testing/names";
@@ -29,7 +28,6 @@ async function call<T>(kind: "query" | "mutate", path: string, input?: object): 
 async function join(node: string, id: number): Promise<void> {
   const address = `10.77.0.${id}`;
   const agent = new FakeAgent({ baseUrl: story.rig.controller.url, machineId: `machine-${id}`, address });
-  agent.understands = [...supportedFeatures];
   agent.machine = { addresses: [{ interface: name, address, prefixLength: 24 }] };
   const { token } = await call<Outputs["nodes"]["createToken"]>("mutate", "nodes.createToken", {
     name: node,

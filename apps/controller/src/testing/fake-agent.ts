@@ -3,7 +3,7 @@
  * decrypts their secrets and answers commands. Tests can make it refuse bundles.
  */
 import type { KeyObject } from "node:crypto";
-import { type Refusal, refuseBundle, type Service } from "@bulkhead/core/fleet";
+import { currentAgentLevel, type Refusal, refuseBundle, type Service } from "@bulkhead/core/fleet";
 import { createLinkClient, type LinkClient, type LinkTiming } from "@bulkhead/net";
 import {
   type AgentIdentity,
@@ -49,6 +49,8 @@ export type Command = Extract<ToAgent, { type: "command" }>;
 
 const quick = { timing: { backoffMs: 20, backoffMsMax: 100 }, statusEveryMs: 200 };
 
+const polls = new Set(["outside.check", "node.usage", "node.observe", "mscs.backup"]);
+
 const linkUrl = (baseUrl: string): string => `${baseUrl.replace(/^http/, "ws")}/agent/link`;
 
 export class FakeAgent {
@@ -66,14 +68,16 @@ export class FakeAgent {
   /** False imitates agent 0.1, which reports only its bundle's generation. */
   tellsBundle = true;
   servicesSeen: Service[] = [];
-  /** Null imitates agent 0.1. */
-  understands: string[] | null = null;
+  /** Null imitates agent 0.6.0. */
+  level: number | null = currentAgentLevel;
   /** Replaces fields of its inventory. */
   machine: Partial<InventoryReport> = {};
   /** The refusal for the next bundles; null accepts them. */
   refuseWith: Refusal | null = null;
   /** Produces a command's result; null sends no response. */
   answer: (command: Command) => CommandResult | null = () => ({ code: "ok", message: "done" });
+  /** Whether `commands` and `answer` also get the commands that the controller sends on its own schedule. */
+  takesPolls = false;
   isWelcome = false;
   /** The machine details in its hello; null imitates agent 0.1. */
   speaker: AgentIdentity | null = null;
@@ -123,7 +127,6 @@ export class FakeAgent {
       kernel: "6.18",
       addresses: [{ interface: "eth0", address, prefixLength: 24 }],
       servicesSeen: this.servicesSeen,
-      ...(this.understands ? { understands: this.understands } : {}),
       ...this.machine,
     };
   }
@@ -251,6 +254,8 @@ export class FakeAgent {
   }
 
   #command(command: Command): void {
+    if (polls.has(command.verb) && !this.takesPolls)
+      return this.send({ type: "commandResult", id: command.id, result: { code: "ok", message: "" } });
     this.commands.push(command);
     const bundle = { code: "ok", message: "", data: this.envelope } as const;
     const isAsked = this.tellsBundle && command.verb === "node.bundle";
@@ -268,6 +273,7 @@ export class FakeAgent {
       node: this.name,
       nonce: this.#nonce,
       signature,
+      ...(this.level !== null && { level: this.level }),
       appliedGeneration: this.generation,
       ...(this.isUninstalled && { isQuestion: true, isUninstalled: true }),
       ...(this.tellsBundle && this.envelope ? { appliedDigest: bundleDigest(this.envelope) } : {}),

@@ -8,7 +8,6 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import type { MachineReport } from "@bulkhead/core/doctor";
-import { supportedFeatures } from "@bulkhead/core/fields";
 import type { Prediction } from "@bulkhead/core/mscs";
 import type { Visit } from "@bulkhead/core/proposal";
 import { FakeAgent } from "./fake-agent.ts";
@@ -60,8 +59,8 @@ async function enroll(name: string): Promise<FakeAgent> {
   const address = addressOf(name);
   const agent = new FakeAgent({ baseUrl, machineId: `machine-${name}`, address, statusEveryMs: 1_000 });
   const heartbeat = { interface: "hb0", address: address.replace("10.77.", "10.78."), prefixLength: 24 };
-  agent.understands = [...supportedFeatures];
   agent.machine = { addresses: [...agent.inventory.addresses, heartbeat] };
+  agent.takesPolls = true;
   const { answer } = agent;
   const survey = {
     preparedFor: ["wlbs"],

@@ -1,5 +1,4 @@
 /** Gives a fake agent a journal. */
-import { supportedFeatures } from "@bulkhead/core/fields";
 import type { JournalPage, JournalQuery } from "@bulkhead/protocol";
 import type { FakeAgent } from "./fake-agent.ts";
 
@@ -14,6 +13,5 @@ export function giveJournal(agent: FakeAgent, messages: Record<string, readonly 
     );
     return { code: "ok", message: "", data: { entries, hasMore: false } satisfies JournalPage };
   };
-  agent.understands = [...supportedFeatures];
   agent.reportInventory();
 }

@@ -35,7 +35,7 @@ export function machineQueryOf(member: Member): MachineQuery {
 
 export type MachineInspection =
   | { report: MachineReport; clockAheadMs: number | null; lowDisks: readonly LowDisk[] }
-  | { failure: "offline" | "old-agent" | "no-answer"; detail: string };
+  | { failure: "offline" | "no-answer"; detail: string };
 
 type ConntrackTable = NonNullable<ReportValue<"conntrack">>;
 type ConntrackNeed = { hosts: number; afterFailure: number; isTight: boolean };
@@ -62,12 +62,10 @@ function updatesText(node: string, { tool, timer }: AutomaticUpdates, change: { 
 }
 
 const say = defineMessages({
-  "not-inspected": (node: string, { failure, detail }: Extract<MachineInspection, { detail: string }>) => ({
+  "not-inspected": (node: string, { detail }: Extract<MachineInspection, { detail: string }>) => ({
     message: `${node} was not inspected, so its units, disks, clock and updates are unchecked.`,
     evidence: [detail],
-    ...(failure === "old-agent"
-      ? fixTo("update its agent", { kind: "updateAgent", node })
-      : { fix: `Check the power and network of ${node}, then its agent: systemctl status bulkhead-agent.` }),
+    fix: `Check the power and network of ${node}, then its agent: systemctl status bulkhead-agent.`,
   }),
   "not-checked": (node: string, part: keyof MachineReport, error: string) => ({
     message: `The ${topics[part]} on ${node} could not be checked.`,

@@ -22,8 +22,6 @@ export const say = defineMessages({
     notReady(node, `Another failover would use up the failover limit of ${service}.`, {
       fix: "Raise failover.threshold, or run a gentle drill.",
     }),
-  "old-agent": (node: string) =>
-    notReady(node, "Its agent is too old.", fixBy("Update it", { kind: "updateAgent", node })),
   "lasting-fence": (pair: string, agent: string) =>
     notReady(pair, `${agent} leaves a node off or cut off, and the drill could not bring it back.`, {
       fix: "Use fencing that reboots the node, or name only other clusters and pairs.",

@@ -12,7 +12,7 @@ function refusalsOf(
   const fleet = { fleet: model.fleet(), machines: model.machines(), clusters: [], pairs: [] };
   const { refusals } = planDrill(
     { targets: [], isHard: false, reason: null, ...times, ...request },
-    { ...fleet, others: [], outdated: [], now: 0, ...facts },
+    { ...fleet, others: [], now: 0, ...facts },
   );
   return refusals.map(({ severity, reason }) => `${severity}: ${reason}`);
 }
@@ -28,10 +28,6 @@ it("refuses an unprotected pair once, but only warns if the drill starts later",
 it("refuses old agents, a stopped host, and a witness", () => {
   const model = new ModelFleet();
   model.node("web-2").standing = "out";
-  expect(refusalsOf(model, {}, { outdated: ["db-2"] })).toEqual([
-    "error: Its agent is too old.",
-    "error: It is not in service.",
-  ]);
   expect(refusalsOf(model, {}, { machines: [model.machine("witness-1")] }).join()).toContain("no witnesses");
 });
 

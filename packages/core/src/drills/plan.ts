@@ -44,8 +44,6 @@ interface Facts extends PlanFacts {
   clusters: readonly WlbsPolicy[];
   /** Only those in the drill. `failovers` is newest first. */
   pairs: readonly { policy: MscsPolicy; wiring: WiringVerdict; failovers: readonly Failover[] }[];
-  /** The nodes whose agents cannot take part. */
-  outdated: readonly string[];
 }
 
 /** The patch run whose steps, checks and schedule a drill uses. */
@@ -70,7 +68,6 @@ export function planDrill(request: DrillRequest, facts: Facts): DrillPlan {
     ...run.refusals.filter(
       ({ rule }) => rule !== "B-patch-node" && (rule !== "B-patch-unsafe" || unhealthy.length === 0),
     ),
-    ...facts.outdated.map((name) => render(say("old-agent", name))),
     ...facts.pairs.flatMap(({ policy, wiring }) => wiring.refusal ?? refuseFencing(policy).map(render)),
     ...[...distinct.values()].map((refusal): Refusal => ({ ...render(refusal), severity })),
   ];

@@ -1,5 +1,6 @@
 /** Code that both tiers share: names, a node's service, refusals and addresses. */
 
+export * from "./agent-level.ts";
 export * from "./assert.ts";
 export * from "./backoff.ts";
 export * from "./bundle-guard.ts";
@@ -7,7 +8,6 @@ export * from "./canonical.ts";
 export * from "./certificate.ts";
 export * from "./disk-space.ts";
 export * from "./distributions.ts";
-export * from "./fields/features.ts";
 export * from "./fields/field.ts";
 export * from "./fields/formatting.ts";
 export * from "./fields/http-request.ts";

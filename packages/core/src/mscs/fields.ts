@@ -77,7 +77,7 @@ const failoverFields = [
 const groupLinks = {
   kind: "names",
   ...optional,
-  later: "dependencies and placement between groups",
+  isSparse: true,
 } as const;
 
 export const groupFields = [
@@ -137,7 +137,7 @@ export const groupFields = [
     length: [0, 8],
     values: "up to 8 IPv4 or IPv6 addresses",
     ...defaultsTo([]),
-    later: "gateways of groups",
+    isSparse: true,
   },
   {
     name: "waitForFencing",
@@ -145,7 +145,7 @@ export const groupFields = [
     help: "Turn this off only if the group has no data that must survive, such as a cache or an address. It then fails over without fencing, and may briefly run on both nodes. The pair needs a witness. Changing it restarts nothing.",
     kind: "flag",
     ...defaultsTo(true),
-    later: "groups that do not wait for fencing",
+    isSparse: true,
   },
   {
     name: "persistentState",
@@ -251,7 +251,7 @@ export const pairFields = [
     help: "For an adopted pair: Pacemaker settings that this file has no field for stay in effect, such as secret parameters and other operations. Without it they are removed, which can restart resources.",
     kind: "flag",
     ...defaultsTo(false),
-    later: "adoption of whole clusters",
+    isSparse: true,
   },
   {
     name: "networks",

@@ -45,10 +45,8 @@ export * from "./databases/declared.ts";
 export {
   databaseNameHint,
   databaseNamePattern,
-  managedDatabases,
   type Source,
   secretOnly,
-  sourceComparisons,
   sourceName,
 } from "./databases/fields.ts";
 export type * from "./databases/messages.ts";
@@ -129,7 +127,6 @@ export * from "./resources/dependencies.ts";
 export type { RequiredDependency } from "./resources/descriptor.ts";
 export { isDrbdDevice } from "./resources/drbd.ts";
 export * from "./resources/replica-address.ts";
-export { takeoverWithoutFencing } from "./resources/replicated-postgresql.ts";
 export * from "./resources/runs.ts";
 export { sharesBeforeAddresses } from "./resources/share-order.ts";
 export * from "./resources/types.ts";

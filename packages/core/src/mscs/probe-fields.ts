@@ -3,8 +3,6 @@ import type { Field } from "../fleet/index.ts";
 import { probeField, probesField } from "../probes/fields.ts";
 import type { Probe } from "../probes/index.ts";
 
-const later = "probes for resources";
-
 const differences: Record<string, Partial<Field>> = {
   port: {
     help: "The TCP port to connect to. Required unless the resource has a port.",
@@ -50,14 +48,14 @@ function fieldsFor(hasPort: boolean) {
       ...own,
       values: "one of `tcp`, `http`, `https`, `script`, `unit` and `process`",
       help: "Checks whether the server works. If it doesn't, it is restarted, and then its group moves.",
-      later,
+      isSparse: true,
     },
     {
       ...list,
       help: "Several probes. The server is healthy only if all of them pass.",
       item: { ...list.item, ...own },
       text: (probes: Probe[]): string => probes.map(probeField.text).join("; "),
-      later,
+      isSparse: true,
     },
   ] as const satisfies readonly Field[];
 }

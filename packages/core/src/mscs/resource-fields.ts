@@ -66,8 +66,6 @@ function restartText({ action, threshold, periodS, delayMs }: Restart): string {
   return `${threshold} in ${periodS} s (each after ${delayMs} ms), ${then}`;
 }
 
-const clones = "resources that run on both nodes";
-
 /** A time of up to a day that overrides the type's own. */
 const typeTiming = {
   kind: "number",
@@ -86,7 +84,7 @@ export const resourceFields = [
     kind: "choice",
     choices: ["one", "both", "replicated"],
     ...defaultsTo("one"),
-    later: clones,
+    isSparse: true,
   },
   {
     name: "dependsOn",
@@ -163,7 +161,7 @@ export const resourceFields = [
     kind: "number",
     range: [1, 2],
     ...defaultsTo(1),
-    later: clones,
+    isSparse: true,
   },
   {
     name: "cloneOptions",
@@ -171,7 +169,7 @@ export const resourceFields = [
     help: "Options of the Pacemaker clone that the resource agent needs, for example notify: true.",
     kind: "parameters",
     ...optional,
-    later: clones,
+    isSparse: true,
   },
   {
     name: "cloneId",
@@ -184,7 +182,7 @@ export const resourceFields = [
     },
     values: "a Pacemaker ID",
     ...optional,
-    later: clones,
+    isSparse: true,
   },
 ] as const satisfies readonly Field[];
 
@@ -216,7 +214,7 @@ export function commonFieldsOf(type: ResourceType): Field[] {
 }
 
 function shapeOf(descriptor: ResourceType): Shape {
-  const { type, fields, later } = descriptor;
+  const { type, fields, minAgentLevel } = descriptor;
   return {
     kind: "object",
     plural: type,
@@ -232,7 +230,7 @@ function shapeOf(descriptor: ResourceType): Shape {
       ...fields,
       ...commonFieldsOf(descriptor),
     ],
-    ...(later ? { later: `resources of type ${type}` } : {}),
+    ...(minAgentLevel === undefined ? {} : { minAgentLevel }),
   };
 }
 

@@ -1,6 +1,5 @@
 /** Which differences between the hosts' certificates are normal, and which name a host. */
 import { expect, it } from "vitest";
-import { supportedFeatures } from "../agent-features.ts";
 import { planFleet } from "../plan/index.ts";
 import { sampleIntent, sampleInventory } from "../plan/testing/sample.ts";
 import { certificateCheck, certificateDifferences, type HostCertificate } from "./certificates.ts";
@@ -79,7 +78,7 @@ it.each<[string[], Change[]]>([
 
 function targetOf(): OutsideTarget {
   const intent = sampleIntent();
-  const nodes = sampleInventory().nodes.map((node) => ({ ...node, understands: [...supportedFeatures] }));
+  const nodes = sampleInventory().nodes;
   const { plan } = planFleet({ intent, inventory: { nodes }, parent: null });
   return outsideTargets(plan!).find(({ service }) => service === "web/http")!;
 }

@@ -1,6 +1,5 @@
 /** From a fleet file and a modeled network to the evidence of outside checks. */
 import { describe, expect, it } from "vitest";
-import { supportedFeatures } from "../agent-features.ts";
 import { type Intent, planFleet, type RuleIntent } from "../plan/index.ts";
 import { sampleIntent, sampleInventory } from "../plan/testing/sample.ts";
 import { bucketOf } from "../wlbs/index.ts";
@@ -10,7 +9,7 @@ import { outsideTargets, pathsOf } from "./targets.ts";
 
 const hosts = ["web-1", "web-2", "web-3"];
 const inventory = {
-  nodes: sampleInventory().nodes.map((node) => ({ ...node, understands: [...supportedFeatures] })),
+  nodes: sampleInventory().nodes,
 };
 const addressOf = (node: string) => inventory.nodes.find(({ name }) => name === node)!.addresses[1]!.address;
 const table = Uint8Array.from({ length: 4096 }, (_, bucket) => (bucket % 3) + 1);

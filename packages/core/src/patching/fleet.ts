@@ -53,10 +53,6 @@ export interface Machine extends MachineState {
   isReporting: boolean;
   /** Null unless it is reporting. */
   bootId: string | null;
-  /** Its agent supports updates and reboots. */
-  canPatch: boolean;
-  /** Its agent supports releases. */
-  canRelease?: boolean;
   /** Absent until a release of its present cluster has reached it. */
   installed?: Installed | undefined;
   /** It runs a cluster that Bulkhead does not manage. */

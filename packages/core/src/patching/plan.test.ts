@@ -56,14 +56,6 @@ describe("the plan", () => {
     ]);
   });
 
-  it("refuses an old agent, except for maintenance", () => {
-    const old = [{ ...model.machine("web-1"), canPatch: false }];
-    expect(plan({}, old).refusals).toMatchObject([
-      { rule: "B-patch-node", cure: expect.stringContaining("nodes update web-1") },
-    ]);
-    expect(plan({ update: "manual" }, old).refusals).toEqual([]);
-  });
-
   it("only warns of the fleet's state if the run starts later", () => {
     model.node("witness-1").isBroken = true;
     const severities = (startAt: number | null) => plan({ startAt }).refusals.map(({ severity }) => severity);

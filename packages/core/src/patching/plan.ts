@@ -104,12 +104,6 @@ const say = defineMessages({
       reason: render(change),
       fix: "Review a new plan.",
     }),
-  "old-agent": (node: string) =>
-    createRefusal("B-patch-node", [["node", node]], {
-      message: `The agent on ${node} is too old for patch runs`,
-      reason: "Agents before 0.3 cannot update or reboot their machine.",
-      ...fixBy("Update the agent first", { kind: "updateAgent", node }),
-    }),
   busy: (node: string, other: OtherRun) =>
     createRefusal("B-busy", [["node", node]], {
       message: `${node} is already part of ${other.label}`,
@@ -168,8 +162,7 @@ export function planPatch(request: PatchRequest, facts: PlanFacts): PatchPlan {
     const change = reviewed && changeSince(reviewed, machine);
     if (change) return [render(say("stale", machine.name, change))];
     const other = overlapping.find((run) => run.machines.includes(machine.name));
-    const lasting = refuseAgent(request, machine) ?? (other && say("busy", machine.name, other));
-    if (lasting) return [render(lasting)];
+    if (other) return [render(say("busy", machine.name, other))];
     const unsafe = refuseTaking(fleet, machine, disruptionOf(request));
     // The fleet may have recovered by the time a scheduled run starts.
     return unsafe ? [{ ...unsafe, severity: startAt > now ? "warn" : "error" }] : [];
@@ -201,11 +194,6 @@ function invalidRequest(
   if (startAt !== null && startAt < now - startSlackMs) return say("start-passed", now);
   if (endAt <= start) return say("end-too-early", now);
   return start - now > horizonMs || endAt - start > horizonMs + 60_000 ? say("too-far") : null;
-}
-
-/** Maintenance uses only commands that every agent has. */
-export function refuseAgent({ update }: PatchSettings, { name, canPatch }: Machine): Message<Refusal> | null {
-  return canPatch || update === "manual" ? null : say("old-agent", name);
 }
 
 export function workText({ update, script, reboot }: PatchSettings): string {

@@ -5,7 +5,6 @@ import { baselineOf } from "./faults.ts";
 import { canDrain, groupsOn, servicesOf } from "./fleet.ts";
 import { say } from "./messages.ts";
 import { disruptionOf, obstacleTo } from "./obstacles.ts";
-import { refuseAgent } from "./plan.ts";
 import type { Decision, Progress } from "./progress.ts";
 import { blocked, ended, graceMs, outageMs, reconnectMs, type Turn, waiting } from "./turn.ts";
 
@@ -14,8 +13,7 @@ export function check(turn: Turn, stricter: Message<Refusal> | null = null): Dec
   const { fleet, machine, settings, known, now, watchedSince, isHeld } = turn.input;
   if (isHeld) return ended("pending", say("not-started"));
   if (turn.refusal !== null) return ended("refused", turn.refusal);
-  const refusal =
-    refuseAgent(settings, machine) ?? stricter ?? obstacleTo(fleet, machine, disruptionOf(settings));
+  const refusal = stricter ?? obstacleTo(fleet, machine, disruptionOf(settings));
   const worse = known && turn.newFaults(known)[0]?.text;
   const obstacle = refusal
     ? paragraph(say("unsafe", refusal), say("fix", refusal))

@@ -133,9 +133,9 @@ describe("a plan", () => {
   const withPdu = (change: Partial<FenceDevice>) => refusals({ ...ipmi, fallbacks: [{ ...pdu, ...change }] });
   const has = (text: string) => expect.arrayContaining([expect.stringContaining(text)]);
 
-  it("needs a witness and current agents for the watchdog", () => {
+  it("needs a witness for the watchdog", () => {
     expect(refusals(watchdog, { witness: null })).toEqual(has("has watchdog fencing but no witness"));
-    expect(refusals(watchdog)).toEqual(has("not support watchdog fencing"));
+    expect(refusals(watchdog)).toEqual([]);
   });
 
   it.each<[string, Fencing, string[]]>([
@@ -155,7 +155,7 @@ describe("a plan", () => {
   });
 
   it("checks a fallback like the first device", () => {
-    expect(withPdu({})).toEqual([expect.stringContaining("not support fallback fence devices")]);
+    expect(withPdu({})).toEqual([]);
     expect(withPdu({ agent: "fence_scsi" })).toEqual(has("cannot be fenced with fence_scsi"));
     expect(withPdu({ nodes: { "db-3": {} } })).toEqual(has("db-3, which is not a node"));
     expect(withPdu({ parameters: { ip: "10.77.0.100" } })).toEqual(has("Fence address 10.77.0.100"));

@@ -1,4 +1,5 @@
 /** Intent, inventory, the placement guard and the planner. */
+
 export { changesBetween, hasSameService } from "./changes/changes.ts";
 export { maskedChanges } from "./changes/masked-changes.ts";
 export { isCovered } from "./changes/port-coverage.ts";
@@ -8,6 +9,7 @@ export {
   type PolicyChange,
   type SideEffect,
 } from "./changes/side-effects.ts";
+export { neededAgentLevels } from "./checks/agent-checks.ts";
 export { checkPlacement, isBlocking } from "./checks/guard.ts";
 export { clustersOf, clustersOfNode, isInClusters, pairsOf } from "./clusters.ts";
 export { withoutEmptyGroups } from "./empty-groups.ts";

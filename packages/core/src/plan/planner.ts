@@ -19,7 +19,6 @@ import { changesBetween, hasSameService } from "./changes/changes.ts";
 import { maskedChanges } from "./changes/masked-changes.ts";
 import { removalsBetween } from "./changes/removals.ts";
 import { checkAddressConflicts } from "./checks/address-conflicts.ts";
-import { checkRenumbering } from "./checks/agent-checks.ts";
 import { checkBackupKeys } from "./checks/backup-checks.ts";
 import { checkClusterWideChanges, checkR32 } from "./checks/change-checks.ts";
 import { checkPlacement, isBlocking } from "./checks/guard.ts";
@@ -151,7 +150,6 @@ function buildPlan(input: PlanInput, keys: readonly ClusterKey[], warnings: read
     ...checkR32(before, policies, inventory),
     ...checkClusterWideChanges(before, policies),
     ...checkPolicySizes(before, compiled),
-    ...checkRenumbering(before, policies, inventory),
     ...checkLostProtection(before, policies, inventory),
     ...checkTrials(before, policies, inventory),
     ...checkPairRenames(deployed, intent),

@@ -1,6 +1,5 @@
-/** Rules with lists of ports, probes or hooks, and separate rules that should be one: overlaps, older agents, warnings and plan changes. */
+/** Rules with lists of ports, probes or hooks, and separate rules that should be one: overlaps, warnings and plan changes. */
 import { expect, test } from "vitest";
-import { supportedFeatures } from "../agent-features.ts";
 import { render } from "../fleet/index.ts";
 import type { Probe } from "../probes/index.ts";
 import type { Hook } from "../wlbs/index.ts";
@@ -26,10 +25,9 @@ const control = rule({ ...range(21), probe });
 const data = rule(range(20_000, 20_999));
 const ftp = { ...control, morePorts: [range(20_000, 20_999)] };
 
-function refusals(rules: Record<string, RuleIntent>, features = supportedFeatures) {
-  return refusalsAfter((web, { nodes }) => {
+function refusals(rules: Record<string, RuleIntent>) {
+  return refusalsAfter((web) => {
     web.rules = rules;
-    for (const node of nodes) node.understands = [...features];
   });
 }
 
@@ -38,11 +36,6 @@ test("every range of a list counts for overlaps, and the gaps between them do no
   expect(refusals({ ftp, app: rule({ ...range(80), morePorts: [range(20_990, 21_010)] }) })).toMatchObject([
     { rule: "R10", reason: expect.stringContaining("Both cover 20990-20999") },
   ]);
-});
-
-test("a port list needs agents that support it", () => {
-  expect(refusals({ ftp }, [])).toMatchObject([{ rule: "B-agent" }]);
-  expect(refusals({ control }, [])).toEqual([]);
 });
 
 test("two rules for one service with only one probe get a warning that suggests a list", () => {
@@ -101,14 +94,8 @@ test.each<[string, RuleIntent]>([
     probed({ ...probe, check: { kind: "script", command: "/x", args: [], user: "root" } }),
   ],
   ["hooks", { ...control, hooks: [hook] }],
-])("agents must support %s", (feature, ftp) => {
+])("a plan accepts %s", (_, ftp) => {
   expect(refusals({ ftp })).toEqual([]);
-  expect(
-    refusals(
-      { ftp },
-      supportedFeatures.filter((each) => each !== feature),
-    ),
-  ).toMatchObject([{ rule: "B-agent" }]);
 });
 
 test("a list of one probe compiles to the same policy as probe", () => {

@@ -51,8 +51,8 @@ export interface InventoryNode {
   floating?: string[];
   keepalived?: KeepalivedFacts;
   agentVersion: string;
-  /** The features that the agent supports (see `agent-features.ts`). Absent for agent 0.1. */
-  understands?: string[];
+  /** Absent if the node has not connected since the controller started. */
+  agentLevel?: number;
   online: boolean;
   /** The node runs a policy that this controller has no record of. */
   isStray?: boolean;

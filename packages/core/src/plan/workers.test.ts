@@ -1,6 +1,5 @@
-/** Workers in a plan: refusals, older agents and changes. */
+/** Workers in a plan: refusals and changes. */
 import { expect, test } from "vitest";
-import { supportedFeatures } from "../agent-features.ts";
 import { isWorkerUnit, render } from "../fleet/index.ts";
 import { wlbsChanges } from "./changes/wlbs-changes.ts";
 import { sampleIntent } from "./testing/sample.ts";
@@ -13,15 +12,9 @@ const jobs: WorkerIntent = { unit: "jobs", priorities: null, failback: false, st
 function refusals(workers: Record<string, WorkerIntent>, change: Change = () => undefined): string[] {
   return refusalsAfter((web, inventory, intent) => {
     web.workers = workers;
-    for (const node of inventory.nodes) node.understands = [...supportedFeatures];
     change(web, inventory, intent);
   }).map(({ rule }) => rule);
 }
-
-test("a worker needs agents that support it", () => {
-  expect(refusals({ jobs })).toEqual([]);
-  expect(refusals({ jobs }, (_, { nodes }) => delete nodes[0]?.understands)).toEqual(["B-agent"]);
-});
 
 test("its unit, its priorities and the number of slots are checked", () => {
   expect(refusals({ jobs, cron: { ...jobs, unit: "jobs.timer" } })).toEqual(["B-worker"]);

@@ -72,7 +72,7 @@ export const probeFields = [
     kind: "choice",
     choices: ["failed", "standby"],
     ...defaultsTo("failed"),
-    later: "a probe's state for hooks",
+    isSparse: true,
   },
 ] as const satisfies readonly Field[];
 
@@ -103,7 +103,7 @@ const lines = {
   },
   stored: { kind: "text" },
   ...optional,
-  later: "TCP probes that send and expect text",
+  isSparse: true,
 } as const;
 
 export const dialogFields = [
@@ -121,19 +121,17 @@ export const dialogFields = [
   },
 ] as const satisfies readonly Field[];
 
-const scriptUser = "a user for script probes";
-
 export const scriptFields = [
   ...commandFields,
-  { ...userField, later: scriptUser },
-  { ...groupField, later: scriptUser },
+  { ...userField, isSparse: true },
+  { ...groupField, isSparse: true },
   {
     name: "sandbox",
     title: "Sandbox",
     help: "If off, the program runs outside the agent's sandbox, like a hook. It can then use ping, sudo and all of its user's files.",
     kind: "flag",
     ...defaultsTo(true),
-    later: "script probes outside the sandbox",
+    isSparse: true,
   },
 ] as const satisfies readonly Field[];
 
@@ -163,8 +161,6 @@ export const processFields = [
   },
 ] as const satisfies readonly Field[];
 
-const mountProbes = "health probes for a mount";
-
 export const mountFields = [
   {
     name: "path",
@@ -183,7 +179,7 @@ export const mountFields = [
     values: userField.values,
     ...optional,
     empty: "the directory's owner",
-    later: mountProbes,
+    isSparse: true,
   },
 ] as const satisfies readonly Field[];
 
@@ -219,7 +215,7 @@ const kindFields = [
     title: "HTTPS probe",
     help: "Healthy if a GET request over TLS gets the expected response.",
     ...probeKind([...requestFields, ...tlsFields], checkServerName),
-    later: "health probes over HTTPS",
+    isSparse: true,
   },
   {
     name: "script",
@@ -232,21 +228,21 @@ const kindFields = [
     title: "Unit probe",
     help: "Healthy if the systemd unit is active or reloading.",
     ...probeKind(unitFields),
-    later: "health probes for a systemd unit",
+    isSparse: true,
   },
   {
     name: "process",
     title: "Process probe",
     help: "Healthy if a process with this name runs. Zombies and stopped processes do not count.",
     ...probeKind(processFields),
-    later: "health probes for a process",
+    isSparse: true,
   },
   {
     name: "mount",
     title: "Mount probe",
     help: "Healthy if a file system is mounted on the directory, and an empty file can be created, synced and removed there in time.",
     ...probeKind(mountFields),
-    later: mountProbes,
+    isSparse: true,
   },
 ] as const satisfies readonly Field[];
 
@@ -282,7 +278,7 @@ export const probesField = {
   values: `a list of 1 to ${probesMax}, each like \`probe\``,
   ...optional,
   isCompiled: true,
-  later: "several probes per rule",
+  isSparse: true,
 } as const satisfies Field;
 
 type Kinds = IntentOf<typeof kindFields>;

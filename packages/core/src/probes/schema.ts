@@ -37,7 +37,7 @@ const probeCheck = z.discriminatedUnion("kind", [
     statusMin: httpStatus,
     statusMax: httpStatus,
     bodyContains: z.string().min(1).max(1024).nullable(),
-    /** Absent for plain HTTP. Agent 0.1 does not support this field; see `agent-features.ts`. */
+    /** Absent for plain HTTP. */
     tls: probeTls.exactOptional(),
   }),
   /** Passes on exit code 0. The command is an absolute path, and runs without a shell. */

@@ -13,7 +13,7 @@ function releasing(): ModelFleet {
   model.updateMs = 2_000;
   model.machine = (name) => {
     const version = model.now >= (model.node(name).updateEndsAt ?? Number.POSITIVE_INFINITY) ? "2" : "1";
-    return { ...machine(name), canRelease: true, installed: { cluster: "web", version, unfinished: null } };
+    return { ...machine(name), installed: { cluster: "web", version, unfinished: null } };
   };
   model.advance = (progress, input) => {
     const report = input.watch.report && { ...input.watch.report, output: "" };
@@ -86,18 +86,13 @@ describe("a host", () => {
   });
 });
 
-it("a plan refuses an agent that cannot release, and names a host that is down", () => {
+it("a plan names a host that is down", () => {
   const model = new ModelFleet();
   model.node("web-1").offUntil = Number.POSITIVE_INFINITY;
-  const hosts = [
-    model.machine("web-1"),
-    model.machine("web-2"),
-    { ...model.machine("web-3"), canRelease: true },
-  ];
+  const hosts = [model.machine("web-1"), model.machine("web-2"), model.machine("web-3")];
   const request = { ...releaseDefaults, cluster: "web", version: "2", from: null };
   const plan = planRelease(request, { fleet: model.fleet(), hosts, current: "1", queuedBehind: null });
   expect(plan.machines.at(-1)).toMatchObject({ name: "web-1", skip: "down" });
-  expect(plan.refusals).toMatchObject([{ rule: "B-patch-node", objects: [{ name: "web-2" }] }]);
 });
 
 it.each([

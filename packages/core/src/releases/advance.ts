@@ -10,7 +10,6 @@ import { check, drain } from "../patching/take-out.ts";
 import { blocked, ended, reconnectMs, type Turn, type TurnInput, waiting } from "../patching/turn.ts";
 import { gate, reasonToHalt } from "../patching/work.ts";
 import { sayRelease } from "./messages.ts";
-import { refuseOldAgent } from "./plan.ts";
 import { hasVersion } from "./request.ts";
 import { type ScriptReport, scriptFailure } from "./script-report.ts";
 
@@ -98,7 +97,7 @@ function begin(turn: Turn, { version, isCatchUp, undoes }: Installation): Decisi
     return having("silent").length > 0 && now - watchedSince < reconnectMs && !turn.input.isHeld
       ? blocked(say("silent", name))
       : ended("skipped", sayRelease("down", name));
-  const decision = check(turn, refuseOldAgent(machine));
+  const decision = check(turn);
   if (decision.kind !== "store") return decision;
   return { ...decision, progress: { ...decision.progress, failing: having("fails") } };
 }

@@ -70,12 +70,6 @@ const say = defineMessages({
       reason: "All of them are down or in maintenance.",
       fix: "Bring the hosts back first.",
     }),
-  "old-agent": (node: string) =>
-    createRefusal("B-patch-node", [["node", node]], {
-      message: `The agent on ${node} is too old for releases`,
-      reason: "It cannot run the release script.",
-      ...fixBy("Update the agent first", { kind: "updateAgent", node }),
-    }),
   work: (version: string, host: string | null) =>
     `Run ${releaseScript} migrate ${shellWord(version)} once, on ${host ?? "one host"}. Then drain each host, install ${version}, check the host and return it.`,
   "catch-up": (version: string | null) =>
@@ -105,10 +99,6 @@ function skipOf({ taken }: PatchFleet, host: Machine, target: ReleaseTarget): Pl
   return host.isReporting ? null : "down";
 }
 
-export function refuseOldAgent({ name, canRelease }: Machine): Message<Refusal> | null {
-  return canRelease ? null : say("old-agent", name);
-}
-
 /** Hosts that are down come last, which gives them the most time to return. */
 export function releaseOrder(fleet: PatchFleet, hosts: readonly Machine[]): Machine[] {
   return patchOrder(fleet, hosts).toSorted((a, b) => Number(b.isReporting) - Number(a.isReporting));
@@ -124,7 +114,7 @@ export function planRelease(request: ReleaseRequest, facts: ReleaseFacts): Relea
   const changed = hosts.filter((host) => target && skipOf(fleet, host, target) === null);
   const isMigrating = target !== null && !isCatchUp(target);
   const migrationHost = isMigrating ? (fittest(changed)?.name ?? null) : null;
-  const refusals = changed.flatMap((host) => refuseOldAgent(host) ?? []).map(render);
+  const refusals: Refusal[] = [];
   if (queuedBehind === null) {
     if (target === null) refusals.push(render(say("no-version", request.cluster)));
     if (isMigrating && changed.length === 0) refusals.push(render(say("no-host", request.cluster)));

@@ -157,7 +157,7 @@ export const clusterFields = [
     kind: "choice",
     choices: ["multicast", "unicast"],
     ...defaultsTo("multicast"),
-    later: true,
+    isSparse: true,
   },
   {
     name: "mode",
@@ -191,7 +191,7 @@ export const clusterFields = [
     range: [0, 3600],
     unit: "s",
     ...defaultsTo(0),
-    later: true,
+    isSparse: true,
   },
   {
     name: "replaces",
@@ -201,7 +201,7 @@ export const clusterFields = [
     choices: ["keepalived"],
     ...optional,
     empty: "nothing",
-    later: true,
+    isSparse: true,
   },
   {
     name: "filterIcmp",
@@ -244,7 +244,7 @@ export const clusterFields = [
     ...optional,
     empty: "none",
     isCompiled: true,
-    later: "workers",
+    isSparse: true,
   },
 ] as const satisfies readonly Field[];
 

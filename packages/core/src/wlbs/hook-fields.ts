@@ -37,7 +37,7 @@ export const hookFields = [
     help: "If off, this hook treats draining as standby, so it runs while the host still has open connections.",
     kind: "flag",
     ...defaultsTo(true),
-    later: "hooks that do not wait for a drain",
+    isSparse: true,
   },
 ] as const satisfies readonly Field[];
 
@@ -53,7 +53,7 @@ export const hooksField = {
   belowMin: "write at least one hook, or remove hooks",
   values: "a list of 1 to 16, see below",
   ...optional,
-  later: "hooks",
+  isSparse: true,
 } as const satisfies Field;
 
 /** Part of the plan hash, like the text of a probe. */

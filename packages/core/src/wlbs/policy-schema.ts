@@ -21,7 +21,7 @@ const portRule = z.strictObject({
   /** The first range, inclusive. */
   startPort: port,
   endPort: port,
-  /** The remaining ranges of a port list. Older agents do not support this field; see `agent-features.ts`. */
+  /** The remaining ranges of a port list. */
   morePorts: z
     .array(z.strictObject({ startPort: port, endPort: port }))
     .min(1)

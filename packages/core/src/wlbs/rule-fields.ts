@@ -47,7 +47,7 @@ export const ruleFields = [
     title: "Ports",
     help: "The ports that the rule covers. They share their probes, and fail and drain together. Rules in a cluster must not overlap.",
     kind: "either",
-    options: [portEntry, { kind: "list", item: portEntry, later: "port rules with a list of ports" }],
+    options: [portEntry, { kind: "list", item: portEntry }],
     error: "write one port or a range, or a list of them: 80, 8080-8090, [80, 443]",
     check: checkPorts,
     codec: { read: (written: WrittenPorts): RulePorts => readPorts(written) as RulePorts, write: writePorts },
@@ -97,7 +97,7 @@ export const ruleFields = [
     help: "In single mode, clients move back to a higher-priority host when it returns. If off, they stay until their current host fails or drains.",
     kind: "flag",
     ...defaultsTo(true),
-    later: true,
+    isSparse: true,
   },
   {
     name: "forwardLocal",
@@ -105,7 +105,7 @@ export const ruleFields = [
     help: "In single mode, a program that connects to the virtual IP from another host of the cluster reaches the serving host. If off, it reaches its own host.",
     kind: "flag",
     ...defaultsTo(false),
-    later: "forwarding of local clients",
+    isSparse: true,
   },
   {
     name: "sources",
@@ -126,7 +126,7 @@ export const ruleFields = [
     values: "1 to 256 networks or addresses, IPv4 or IPv6",
     ...optional,
     empty: "all clients",
-    later: true,
+    isSparse: true,
   },
   {
     name: "weights",
@@ -159,7 +159,7 @@ export const ruleFields = [
     values: "the name of a systemd service or socket, such as `nginx.service`",
     ...optional,
     empty: "none",
-    later: "the units of port rules",
+    isSparse: true,
   },
   {
     name: "reloadOnDrain",
@@ -167,7 +167,7 @@ export const ruleFields = [
     help: "While a host drains, its agent reloads the server unit. nginx, Apache and HAProxy then close kept connections between requests.",
     kind: "flag",
     ...defaultsTo(false),
-    later: true,
+    isSparse: true,
   },
   probeField,
   probesField,

@@ -1,6 +1,5 @@
 /** A proposal is an ordinary fleet file, which the planner accepts. */
 import { entriesAt, mapAt, textAt } from "@bulkhead/core/draft/plain-data";
-import { supportedFeatures } from "@bulkhead/core/fields";
 import { planFleet } from "@bulkhead/core/plan";
 import { sampleInventory } from "@bulkhead/core/plan/testing/sample";
 import { type Answers, fenceKinds, fenceQuestions, proposeService } from "@bulkhead/core/proposal";
@@ -19,7 +18,6 @@ function refusedRules(yaml: string): string[] {
   const parsed = parseFleet(yaml);
   if (!parsed.ok) throw new Error(JSON.stringify(parsed));
   const inventory = sampleInventory();
-  for (const node of inventory.nodes) node.understands = [...supportedFeatures];
   const { refusals } = planFleet({ intent: parsed.intent, inventory, parent: null });
   return refusals.filter(({ severity }) => severity === "error").map(({ rule }) => rule);
 }

@@ -1,5 +1,4 @@
 /** Imports and plans a case's files, as an admin would. */
-import { supportedFeatures } from "@bulkhead/core/fields";
 import { type NodePolicy, planFleet } from "@bulkhead/core/plan";
 import { parseFleet } from "@bulkhead/spec";
 import { importKeepalived } from "@bulkhead/spec/keepalived";
@@ -30,7 +29,6 @@ export function importCase({ files, hasDefaultHeartbeat }: Case): Imported {
     servicesSeen: [],
     agentVersion: "0.3.0",
     online: true,
-    understands: [...supportedFeatures],
   };
   const nodes = machines.map(({ name, addresses }) => ({ name, machineId: name, addresses, ...agent }));
   const { plan, refusals } = planFleet({ intent: parsed.intent, inventory: { nodes }, parent: null });

@@ -33,7 +33,7 @@ export function resourceProperties(resource: MscsResource): Property[] {
   // Settings for clones and adopted resources would only be noise for most resources.
   const values = { ...resource, runs: runsOf(resource) };
   const shown = policyFields(resourceFields, "restart", "retryAfterS").filter(
-    (field: Field) => !field.later || !hasDefault(field, values),
+    (field: Field) => !field.isSparse || !hasDefault(field, values),
   );
   const common = properties(shown, values).map(({ name, term, text, isDefault }) => {
     const ofType = isDefault ? typeDefaults.get(name) : undefined;

@@ -1,5 +1,6 @@
 /** Each agent's latest inventory, status and connection state. Kept in memory only: agents resend it when they reconnect. */
 import { covers, type Stamp } from "@bulkhead/core/evidence";
+import { currentAgentLevel } from "@bulkhead/core/fleet";
 import { isSameConfigurationEpoch, type PairCommand } from "@bulkhead/core/mscs";
 import type { InventoryReport, StatusReport } from "@bulkhead/protocol";
 import type { Clock } from "@bulkhead/runtime";
@@ -29,6 +30,8 @@ export interface LiveNode {
   /** When `online` last changed. */
   onlineSince: number;
   lastSeenAt: number | null;
+  /** From its latest hello. See `agent-level.ts` in core. */
+  agentLevel: number;
   inventory: InventoryReport | null;
   status: StatusReport | null;
   /** The time of receipt, which does not depend on the node's clock. */
@@ -82,7 +85,8 @@ export class LiveFleet {
     return node !== null && node.online && node.statusAt !== null && now - node.statusAt <= staleAfterMs;
   }
 
-  online(name: string): void {
+  online(name: string, agentLevel = currentAgentLevel): void {
+    this.#entry(name).agentLevel = agentLevel;
     // So a stamp of another boot is always later than the results on this link.
     this.#entry(name).stamp = null;
     this.#presence(name, true);
@@ -218,6 +222,7 @@ export class LiveFleet {
       online: false,
       onlineSince: this.#clock.nowMs(),
       lastSeenAt: null,
+      agentLevel: currentAgentLevel,
       inventory: null,
       status: null,
       statusAt: null,

@@ -66,10 +66,9 @@ beforeAll(async () => {
   await story.rig.deploy(fleetYaml().replace("mscs:", "      admin: { ports: 8081, protocol: tcp }\nmscs:"));
 }, 60_000);
 
-it("adds the unit once the agents support it", async () => {
+it("adds the unit", async () => {
   const add = ["wlbs", "set-unit", "web", "nginx", "http", "web/admin"];
   expect((await restart()).status).toBe(404);
-  expect(await run(add)).toMatchObject({ code: 1, out: expect.stringContaining("B-agent") });
   for (const node of hosts)
     giveJournal(story.agent(node), { "nginx.service": [`bind() failed with bha_${"x".repeat(16)}`] });
   await screen(...add);

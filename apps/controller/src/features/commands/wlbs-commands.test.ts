@@ -1,5 +1,4 @@
 /** Commands and queries to WLBS hosts, and their audit events. */
-import { keepalivedSwitch } from "@bulkhead/core/fields";
 import type { FilterVerdict, KeepalivedFacts } from "@bulkhead/core/wlbs";
 import { beforeAll, describe, expect, it } from "vitest";
 import { commandLine } from "../../testing/command-line.ts";
@@ -185,7 +184,7 @@ describe("the switch from keepalived", () => {
       };
       const held = index === 0 ? [{ interface: "eth0", address: vip, prefixLength: 32 }] : [];
       const machine = { addresses: held, ...(index < 2 && { keepalived: facts }) };
-      agent.machine = { ...machine, understands: [keepalivedSwitch] };
+      agent.machine = { ...machine };
       const stopped = { state: "stopped" as const, rules: [ruleView({ ownedCount: 0 })] };
       agent.status = wlbsStatus({ hostId: index + 1, ...(state === "running" && stopped) });
       agent.answer = ({ verb, args }) => {

@@ -1,5 +1,4 @@
 /** A worker from the command line: its deployment, state, log, move, restart and rollback. */
-import { supportedFeatures } from "@bulkhead/core/fields";
 import type { WorkerView } from "@bulkhead/core/wlbs";
 import { beforeAll, expect, it } from "vitest";
 import { commandLine } from "../../testing/command-line.ts";
@@ -53,7 +52,6 @@ beforeAll(async () => {
   story.reportHealthy();
   for (const node of hosts) {
     const agent = story.agent(node);
-    agent.understands = [...supportedFeatures];
     giveJournal(agent, { "jobs.service": [`job done on ${node}`] });
     const { answer } = agent;
     agent.answer = (command) => {

@@ -42,8 +42,6 @@ async function start(yaml: string, options: object = {}): Promise<string> {
 
 beforeAll(async () => {
   await story.joinAll();
-  for (const agent of story.agents.values())
-    Object.assign(agent, { understands: ["named secrets"] }).reportInventory();
   story.reportHealthy();
   hosts = probingHosts(story);
   expect((await story.rig.deploy(good)).state).toBe("done");

@@ -10,18 +10,12 @@ const run = commandLine(story);
 const report = async (name: string): Promise<ReadinessReport> =>
   (await story.rig.query<ReadinessReport>("doctor.report", { name, fresh: true })).data;
 
-beforeAll(async () => {
-  await story.deployAll();
-  for (const agent of story.agents.values()) {
-    agent.machine = { understands: [] };
-    agent.reportInventory();
-  }
-}, 60_000);
+beforeAll(() => story.deployAll(), 60_000);
 
-it("lists old agents as unchecked, and the deployed file's warnings", async () => {
+it("lists agents that give no report as unchecked, and the deployed file's warnings", async () => {
   const { code, out } = await run(["doctor", "web-1", "--json"]);
   const { verdict, risks } = JSON.parse(out) as ReadinessReport;
-  expect([code, verdict, risks[0]?.id]).toEqual([1, "incomplete", "web:not-checked:web-1:old-agent"]);
+  expect([code, verdict, risks[0]?.id]).toEqual([1, "incomplete", "web:not-checked:web-1:no-answer"]);
   expect((await report("data")).risks).toContainEqual(
     expect.objectContaining({ source: "plan", code: "R22" }),
   );

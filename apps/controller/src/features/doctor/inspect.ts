@@ -9,7 +9,6 @@ import {
   uncheckedPart,
   validationRisks,
 } from "@bulkhead/core/doctor";
-import { nodeInspection } from "@bulkhead/core/fields";
 import { formatList } from "@bulkhead/core/fleet";
 import { parseMachineReport } from "@bulkhead/protocol";
 import { checkWiring } from "../drills/fence-commands.ts";
@@ -50,8 +49,6 @@ async function inspectMachine({ nodes: { hub }, live }: Sources, member: Member)
   const entry = live.get(node);
   if (!hub.isOnline(node) || !entry?.inventory)
     return { failure: "offline", detail: "It is not connected to the controller." };
-  if (!entry.inventory.understands?.includes(nodeInspection))
-    return { failure: "old-agent", detail: `Its agent (${entry.inventory.agentVersion}) is too old.` };
   const args = { query: JSON.stringify(machineQueryOf(member)) };
   const { code, message, data } = await hub.command({ node, verb: "node.inspect", args, timeoutMs });
   if (code !== "ok") return { failure: "no-answer", detail: message.slice(0, 500) };

@@ -1,23 +1,13 @@
 /** The commands with which a drill inspects and uses a pair's fencing. */
 import { judgeWiring, type WiringVerdict } from "@bulkhead/core/drills";
-import { drills } from "@bulkhead/core/fields";
 import type { FenceReport, FenceWiring, MscsPolicy } from "@bulkhead/core/mscs";
 import { readFenceReport, readFenceWiring } from "@bulkhead/protocol";
-import type { Base } from "../../base/feature.ts";
-import { lastInventory } from "../../base/reports/last-inventory.ts";
 import { type NodeCommandOptions, oneLine } from "../patching/node-commands.ts";
 
-type Options = Pick<NodeCommandOptions, "hub"> & Pick<Base, "live" | "fleetCache">;
-
-/** Any other agent would disconnect if it got a drill's command. */
-export function canDrill({ fleetCache, live }: Options, node: string): boolean {
-  const row = fleetCache.node(node);
-  return Boolean(row && lastInventory(row, live)?.understands?.includes(drills));
-}
+type Options = Pick<NodeCommandOptions, "hub">;
 
 export async function checkWiring(options: Options, { cluster, nodes }: MscsPolicy): Promise<WiringVerdict> {
   const answers = nodes.map(async ({ node }): Promise<[string, FenceWiring | null]> => {
-    if (!canDrill(options, node)) return [node, null];
     const { data } = await options.hub.command({ node, verb: "mscs.wiring", args: {}, timeoutMs: 25_000 });
     const read = readFenceWiring(data);
     if (!read.ok) return [node, null];

@@ -14,7 +14,7 @@ import { coversCluster } from "@bulkhead/core/people";
 import { mscsPairs, wlbsClusters } from "../../base/plan-clusters.ts";
 import type { NewStep } from "../jobs/job-kind.ts";
 import { createRun, type NewRun, type NewRunOptions, planFacts, type Within } from "../patching/new-run.ts";
-import { canDrill, checkWiring } from "./fence-commands.ts";
+import { checkWiring } from "./fence-commands.ts";
 import { type DrillStepData, reportOf } from "./stored-drill.ts";
 
 /** How many of a pair's latest failovers the preview searches for its estimates. */
@@ -72,10 +72,8 @@ async function plan(
     const failovers = "missing" in history ? [] : history;
     return { policy, failovers, wiring: await checkWiring(options, policy) };
   });
-  const involved = new Set([...names, ...policies.flatMap(({ nodes }) => nodes.map(({ node }) => node))]);
-  const outdated = [...involved].filter((node) => !canDrill(options, node));
   const clusters = wlbsClusters(deployed);
-  return planDrill(request, { ...facts, outdated, clusters, pairs: await Promise.all(pairs) });
+  return planDrill(request, { ...facts, clusters, pairs: await Promise.all(pairs) });
 }
 
 function runOf({ request, steps, refusals }: DrillPlan): NewRun {

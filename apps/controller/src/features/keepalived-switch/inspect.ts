@@ -1,5 +1,4 @@
 /** Asks the machines of a switch for their current state, because an inventory can be seconds old. */
-import { keepalivedSwitch } from "@bulkhead/core/fields";
 import {
   keepalivedUse,
   type SwitchFacts,
@@ -56,8 +55,6 @@ async function inspect(
   const failure = (obstacle: string): KeepalivedInspection => ({ addresses: [], answers: [], obstacle });
   const entry = live.get(node);
   if (!entry?.online) return failure("It is not connected. Bring it back, or remove it from the fleet.");
-  if (!entry.inventory?.understands?.includes(keepalivedSwitch))
-    return failure("Its agent is too old. Update it.");
   const args = { ask: ask.join(" ") };
   const { code, message, data } = await hub.command({
     node,

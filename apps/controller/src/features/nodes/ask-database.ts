@@ -1,5 +1,4 @@
 /** Sends a `node.database` request to a node, and parses the answer. */
-import { managedDatabases } from "@bulkhead/core/fields";
 import type { DatabaseAnswer, DatabaseRequest } from "@bulkhead/core/mscs";
 import { secretMasker } from "@bulkhead/core/secrets";
 import {
@@ -16,16 +15,10 @@ export interface AskSources extends Pick<Base, "live" | "fleetCache"> {
   hub: Pick<NodesFeature["hub"], "command" | "isOnline">;
 }
 
-/** With `offline` and `old-agent`, nothing was sent. Other codes are the node's, and `timeout` leaves the outcome unknown. */
+/** With `offline`, nothing was sent. Other codes are the node's, and `timeout` leaves the outcome unknown. */
 export type Asked<Ask extends DatabaseRequest["ask"]> =
   | { ok: true; value: DatabaseAnswer<Ask> }
-  | { ok: false; code: CommandResult["code"] | "offline" | "old-agent" | "unreadable"; message: string };
-
-/** False while the agent's version is unknown. */
-export function isAgentTooOld({ live }: Pick<Base, "live">, node: string): boolean {
-  const inventory = live.get(node)?.inventory;
-  return Boolean(inventory) && !inventory?.understands?.includes(managedDatabases);
-}
+  | { ok: false; code: CommandResult["code"] | "offline" | "unreadable"; message: string };
 
 /** Never rejects. `password` is sealed to the node, whose handler gets it as the argument `password`. */
 export async function askDatabase<Request extends DatabaseRequest>(
@@ -37,8 +30,6 @@ export async function askDatabase<Request extends DatabaseRequest>(
   const inventory = live.get(node)?.inventory;
   if (!hub.isOnline(node) || !inventory)
     return { ok: false, code: "offline", message: `${node} is not connected to the controller.` };
-  if (isAgentTooOld({ live }, node))
-    return { ok: false, code: "old-agent", message: `The agent on ${node} is too old. Update it.` };
   const text = JSON.stringify(request);
   if (text.length > argumentLengthMax)
     return { ok: false, code: "bad-params", message: `The request is too large for the agent on ${node}.` };

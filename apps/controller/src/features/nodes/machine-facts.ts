@@ -1,7 +1,7 @@
 /** What a node's latest inventory says about its machine. An offline node shows what it last reported. */
 
 import type { MachineFacts } from "@bulkhead/api";
-import { managedDatabases, nodeUnits, serverLogs } from "@bulkhead/core/fields";
+import { nodeUnits, serverLogs } from "@bulkhead/core/fields";
 import type { InventoryReport } from "@bulkhead/protocol";
 import { lastInventory } from "../../base/reports/last-inventory.ts";
 import { type LogSources, logsRefusal } from "./node-logs.ts";
@@ -16,7 +16,6 @@ export function machineFacts(sources: LogSources, name: string): MachineFacts {
   const system = inventory?.system;
   const aheadMs = live.get(name)?.clockSkew.aheadMs() ?? 0;
   const policy = fleetCache.policyOf(name);
-  const files = inventory?.understands?.includes(managedDatabases) ? serverLogs(policy) : [];
   return {
     hostname: inventory?.hostname ?? null,
     system: system?.name ?? null,
@@ -24,7 +23,7 @@ export function machineFacts(sources: LogSources, name: string): MachineFacts {
     bootedAt: system ? system.bootedAt - (Math.abs(aheadMs) < skewMinMs ? 0 : aheadMs) : null,
     reboot: system?.reboot ?? { state: "unknown", reason: "The agent is too old to report it." },
     interfaces: inventory ? interfacesOf(inventory, fleetCache.sharedAddresses) : [],
-    units: [...nodeUnits(policy), ...files.map((log) => log.name)],
+    units: [...nodeUnits(policy), ...serverLogs(policy).map((log) => log.name)],
     logsRefusal: logsRefusal(sources, name),
   };
 }

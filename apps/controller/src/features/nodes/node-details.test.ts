@@ -34,6 +34,7 @@ describe("a node", () => {
     const reboot = { state: "required", reason: "Updated after the last boot: libc6." } as const;
     const system = { name: "Debian 13", bootId: "b", bootedAt: 1_700_000_000_000, reboot };
     story.agent("db-1").machine = { system, cards: ["eth0", "eth1"] };
+    story.agent("db-1").takesPolls = true;
     giveJournal(story.agent("db-1"), {
       "shop.service": [
         `tried ${encodeURIComponent("invented fence!")} and bha_${"x".repeat(16)}`,
@@ -98,7 +99,7 @@ describe("a node", () => {
     expect(await statusFor("operator", ["data", "mail"], "witness-1")).toBe(200);
   });
 
-  it("is asked to count updates only on request, and only if its agent supports that", async () => {
+  it("is asked to count updates only on request", async () => {
     const agent = story.agent("db-1");
     expect(agent.commands.filter(({ verb, args }) => verb === "node.usage" && !args["updates"])).toEqual([]);
     const data = {
@@ -115,12 +116,8 @@ describe("a node", () => {
       command.verb === "node.usage" ? { code: "ok", message: "", data } : other(command);
     expect(await usage({ name: "DB-1" })).toMatchObject([{ name: "db-1", state: "reported", usage: data }]);
     expect(await usage({})).toEqual(
-      expect.arrayContaining([
-        { name: "web-1", state: "old-agent", usage: null },
-        { name: "db-2", state: "no-answer", usage: null },
-      ]),
+      expect.arrayContaining([{ name: "db-2", state: "no-answer", usage: null }]),
     );
-    expect(story.agent("web-1").commands.map(({ verb }) => verb)).not.toContain("node.usage");
   });
 
   it("is shown on the command line", async () => {
@@ -130,7 +127,7 @@ describe("a node", () => {
       run(["nodes", "logs", "db-1", "-u", "shop"]),
     ]);
     expect(list.out).toMatch(/^db-1 .* 12 % +25 % +80 % +7 \(2 security\)/m);
-    expect(list.out).toMatch(/^web-1 .* not reported/m);
+    expect(list.out).toMatch(/^web-1 .* no answer/m);
     expect(show.out).toContain("disk        80 %. 8.0 GB of 10.0 GB on /srv, 1.0 GB of 10.0 GB on /\n");
     expect(show.out).toContain("reboot      required. Updated after the last boot: libc6.");
     expect(log.out).toMatch(
@@ -138,16 +135,12 @@ describe("a node", () => {
     );
   });
 
-  it("is not asked for logs if its agent is old, and keeps its facts when it is offline", async () => {
+  it("keeps its facts when it is offline", async () => {
     expect(await details("web-1")).toMatchObject({
       system: null,
       bootedAt: null,
       reboot: { state: "unknown" },
     });
-    expect((await logs({ name: "web-1" })).refusals).toMatchObject([
-      { rule: "B-node-logs", cure: "Update the agent: bulkhead nodes update web-1" },
-    ]);
-    expect(story.agent("web-1").commands.map(({ verb }) => verb)).not.toContain("node.logs");
     story.agent("db-1").answer = () => ({ code: "ok", message: "", data: { entries: "rubbish" } });
     expect((await logs({ name: "db-1" })).status).toBe(409);
     await story.agent("db-1").disconnect();

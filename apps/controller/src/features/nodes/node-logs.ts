@@ -1,9 +1,8 @@
 /** Fetches a node's logs from its agent. Nothing is stored on the controller. */
 
 import type { LogQuery, Missing, NodeLogs } from "@bulkhead/api";
-import { managedDatabases, nodeLogs, nodeUnits, serverLogs } from "@bulkhead/core/fields";
+import { nodeUnits, serverLogs } from "@bulkhead/core/fields";
 import { createRefusal, fullUnitName, type Refusal, type RefusalText } from "@bulkhead/core/fleet";
-import { fixBy } from "@bulkhead/core/problems";
 import { type Masker, secretMasker } from "@bulkhead/core/secrets";
 import { type JournalQuery, parseJournalPage } from "@bulkhead/protocol";
 import type { FleetCache } from "../../base/fleet-cache.ts";
@@ -25,22 +24,11 @@ export interface LogSources {
 const timeoutMs = 15_000;
 
 /** Why the node cannot be asked for its logs now; null if it can. */
-export function logsRefusal(
-  { hub, live }: LogSources,
-  name: string,
-  feature: string = nodeLogs,
-): Refusal | null {
-  if (!hub.isOnline(name))
-    return unavailable(name, {
-      reason: `${name} is not connected to the controller.`,
-      fix: 'Check its power and network. On the machine, run "journalctl -u bulkhead-agent".',
-    });
-  const inventory = live.get(name)?.inventory;
-  if (!inventory) return unavailable(name, { reason: `${name} has only just connected.`, fix: "Try again." });
-  if (inventory.understands?.includes(feature)) return null;
+export function logsRefusal({ hub }: LogSources, name: string): Refusal | null {
+  if (hub.isOnline(name)) return null;
   return unavailable(name, {
-    reason: `Its agent (${inventory.agentVersion}) is too old to send ${feature === nodeLogs ? "logs" : "PostgreSQL's log"}.`,
-    ...fixBy("Update the agent", { kind: "updateAgent", node: name }),
+    reason: `${name} is not connected to the controller.`,
+    fix: 'Check its power and network. On the machine, run "journalctl -u bulkhead-agent".',
   });
 }
 
@@ -61,7 +49,7 @@ export async function fetchLogs(
       missing: `Unit ${unit} of ${name}`,
       fix: `Logs are available only for Bulkhead's units and those in the fleet file: ${[...known, ...files].join(", ")}.`,
     };
-  const refusal = logsRefusal(sources, name, file ? managedDatabases : nodeLogs);
+  const refusal = logsRefusal(sources, name);
   if (refusal) return { refusals: [refusal] };
   const args = { query: JSON.stringify({ units, ...range } satisfies JournalQuery) };
   const { code, message, data } = await hub.command({ node: name, verb: "node.logs", args, timeoutMs });
@@ -76,7 +64,7 @@ export async function fetchLogs(
   return { refusals: [unavailable(name, { reason, fix: "Try again, or run journalctl on the machine." })] };
 }
 
-function unavailable(name: string, text: Pick<RefusalText, "reason" | "fix" | "repair">): Refusal {
+function unavailable(name: string, text: Pick<RefusalText, "reason" | "fix">): Refusal {
   return createRefusal("B-node-logs", [["node", name]], {
     message: `Cannot read the logs of ${name}`,
     ...text,

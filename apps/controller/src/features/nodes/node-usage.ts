@@ -1,7 +1,6 @@
 /** Asks agents for their machines' CPU, memory, disks and updates. Nothing is stored, so no value can be stale. */
 import { setImmediate } from "node:timers/promises";
 import type { NodeUsage } from "@bulkhead/api";
-import { nodeUsage } from "@bulkhead/core/fields";
 import { parseUsageReport } from "@bulkhead/protocol";
 import type { LogSources } from "./node-logs.ts";
 
@@ -33,7 +32,6 @@ async function ask({ hub, live }: Sources, name: string, args: Record<string, st
   if (!hub.isOnline(name)) return { name, state: "offline", usage: null };
   const inventory = live.get(name)?.inventory;
   if (!inventory) return { name, state: "no-answer", usage: null };
-  if (!inventory.understands?.includes(nodeUsage)) return { name, state: "old-agent", usage: null };
   const { data } = await hub.command({ node: name, verb: "node.usage", args, timeoutMs });
   const report = parseUsageReport(data);
   if (!report.ok) return { name, state: "no-answer", usage: null };

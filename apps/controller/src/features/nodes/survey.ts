@@ -2,7 +2,6 @@
 import { randomUUID } from "node:crypto";
 import type { Actor } from "@bulkhead/api";
 import { requestedSuffix } from "@bulkhead/core/audit";
-import { nodeSurvey } from "@bulkhead/core/fields";
 import { mask } from "@bulkhead/core/fleet";
 import {
   type FenceTestResult,
@@ -25,8 +24,7 @@ const timeoutMs = 45_000;
 
 function whyUnasked({ hub, live }: Sources, node: string): string | null {
   const inventory = live.get(node)?.inventory;
-  if (!hub.isOnline(node) || !inventory) return "It is not connected to the controller.";
-  return inventory.understands?.includes(nodeSurvey) ? null : "Its agent is too old. Update it.";
+  return hub.isOnline(node) && inventory ? null : "It is not connected to the controller.";
 }
 
 export async function surveyMachine(

@@ -1,6 +1,5 @@
 /** Collects the live state on which core decides a patch run. */
 
-import { patchRuns, releases } from "@bulkhead/core/fields";
 import {
   defect,
   hostState,
@@ -91,8 +90,6 @@ export function machineOf(options: LiveStateOptions, name: string): Machine | nu
     peers: members.filter((node) => node !== name),
     isReporting,
     bootId: (isReporting && live.get(name)?.inventory?.system?.bootId) || null,
-    canPatch: inventory?.understands?.includes(patchRuns) ?? false,
-    canRelease: inventory?.understands?.includes(releases) ?? false,
     installed: installedOn(row, live, clusters[0]),
     hasForeignPair: Boolean(inventory?.foreignPair),
     keepalived: keepalivedVips(options, name, inventory),

@@ -1,7 +1,6 @@
 /** Patch runs on a real controller with simulated agents. Core tests the decisions, and e2e/src/patch real machines. */
 
 import type { JobView } from "@bulkhead/api";
-import { patchRuns } from "@bulkhead/core/fields";
 import type { PatchPlan } from "@bulkhead/core/patching";
 import type { PatchReport } from "@bulkhead/protocol";
 import { beforeAll, expect, it, onTestFinished, vi } from "vitest";
@@ -58,7 +57,6 @@ beforeAll(async () => {
   await story.deployAll();
   for (const name of hosts) {
     const agent = story.agent(name);
-    agent.understands = [patchRuns];
     agent.reportInventory();
     agent.answer = ({ verb, args }) => {
       if (verb === "wlbs.drainstop" || verb === "wlbs.start")
@@ -71,20 +69,18 @@ beforeAll(async () => {
   await eventually(async () => expect((await plan({ targets: ["web"] })).refusals).toEqual([]));
 });
 
-it("refuses old agents and missing scripts in the plan, and starts nothing", async () => {
+it("refuses missing scripts in the plan, and starts nothing", async () => {
   const request = {
-    targets: ["web-1", "db-1"],
+    targets: ["web-1"],
     update: "script",
     script: "missing",
     startAt: Date.now() + 3_600_000,
   };
   await eventually(async () =>
     expect((await story.rig.mutate("patch.start", request)).refusals).toMatchObject([
-      { rule: "B-patch-node", message: "The agent on db-1 is too old for patch runs" },
       { rule: "B-patch-node", reason: "web-1: It does not exist.\\n\\u001b[2J" },
     ]),
   );
-  expect(sent("db-1").filter((verb) => verb.startsWith("patch."))).toEqual([]);
   expect((await story.auditOf("patch.start"))[0]?.outcome).toBe("refused");
   expect((await story.rig.mutate("patch.plan", { update: "script", script: "a; reboot" })).status).toBe(400);
   expect((await story.rig.mutate("patch.start", { targets: ["web"], endAt: 1 })).status).toBe(422);

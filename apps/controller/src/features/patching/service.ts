@@ -45,10 +45,7 @@ async function plan(
     planned.refusals.some(
       ({ severity, objects: [object] }) => severity === "error" && (object?.name ?? name) === name,
     );
-  // An agent that does not know the command would disconnect.
-  const asked = facts.machines.filter(
-    ({ name, canPatch, isReporting }) => canPatch && isReporting && !isRefused(name),
-  );
+  const asked = facts.machines.filter(({ name, isReporting }) => isReporting && !isRefused(name));
   const answers = (request.update === "manual" ? [] : asked).map(async ({ name }) => {
     const { outcome, message } = await checkNode(options, name, request);
     return outcome === "accepted" ? [] : [render(say("cannot-update", name, message))];

@@ -7,7 +7,7 @@ import type { NodesFeature } from "../nodes/feature.ts";
 import type { ServicesFeature } from "../services/feature.ts";
 import { type Operation, PausedOperation } from "./paused-operation.ts";
 import { PoolNotes } from "./pool-notes.ts";
-import { canPausePools, PoolSessions } from "./pool-sessions.ts";
+import { PoolSessions } from "./pool-sessions.ts";
 
 type Act = MscsSnapshot["acts"][number];
 
@@ -15,8 +15,8 @@ type Act = MscsSnapshot["acts"][number];
 const notesMax = 1_000;
 
 export interface PoolsFeature extends Feature {
-  /** Whether an operation of this pair on this node can pause the pools. */
-  support(pair: string, node: string): "no-pools" | "old-agent" | "ready";
+  /** Whether a PgBouncer connects to a group of this pair. */
+  hasPools(pair: string): boolean;
   /** Call it right after the command is sent. */
   accompany(pair: string, operation: Omit<Operation, "notes" | "poolersOf" | "setWaiting">): PausedOperation;
   /** The operation with the names of other clusters' machines and transactions. */
@@ -56,10 +56,7 @@ export function startPools(
   });
 
   return {
-    support(pair, node) {
-      if (poolers((group) => group.startsWith(serviceId(pair, ""))).length === 0) return "no-pools";
-      return canPausePools(options, node) ? "ready" : "old-agent";
-    },
+    hasPools: (pair) => poolers((group) => group.startsWith(serviceId(pair, ""))).length > 0,
     accompany(pair, operation) {
       const notes = new PoolNotes(pair, log);
       notesById.set(operation.id, notes);

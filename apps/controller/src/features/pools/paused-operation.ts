@@ -15,7 +15,7 @@ import {
 } from "@bulkhead/core/pools";
 import { readHandoverStops } from "@bulkhead/protocol";
 import type { PoolNotes } from "./pool-notes.ts";
-import { canPausePools, type PoolOptions, PoolSessions, stepTimeoutMs } from "./pool-sessions.ts";
+import { type PoolOptions, PoolSessions, stepTimeoutMs } from "./pool-sessions.ts";
 
 export interface Operation {
   id: string;
@@ -163,7 +163,7 @@ export class PausedOperation {
   }
 
   async #holdDemotion(stop: GroupStop | undefined, step: "set" | "await" | "release"): Promise<boolean> {
-    if (!stop || !canPausePools(this.#options, stop.from)) return false;
+    if (!stop) return false;
     const { code } = await this.#options.hub.command({
       node: stop.from,
       verb: "mscs.holdDemotion",
@@ -205,7 +205,6 @@ export class PausedOperation {
     const { isRestart } = this.#operation;
     const limitMs = latePatienceMs + Math.max(...pools.map(({ pooler }) => pooler.settings.maxPauseS * 1000));
     const answers = pooled.map(async ({ group, to: node }) => {
-      if (!canPausePools(this.#options, node)) return false;
       const args = { group, limitMs: String(limitMs), isRestart: String(isRestart) };
       return (
         (await this.#options.hub.command({ node, verb: "mscs.awaitWrites", args, timeoutMs: limitMs }))

@@ -1,6 +1,5 @@
 /** Sends the steps of `node.pools` to several PgBouncer processes at once. */
 import { randomUUID } from "node:crypto";
-import { poolPauses } from "@bulkhead/core/fields";
 import type { PoolAnswer, Pooler, PoolRequest } from "@bulkhead/core/pools";
 import { readPoolReport } from "@bulkhead/protocol";
 import type { Base } from "../../base/feature.ts";
@@ -13,10 +12,6 @@ export interface PoolOptions extends Pick<Base, "fleetCache" | "live" | "clock">
 export const stepTimeoutMs = 8_000;
 /** Other machines' clients wait while the answer to a pause is due. */
 const pauseSlackMs = 1_500;
-
-export function canPausePools({ live }: PoolOptions, node: string): boolean {
-  return live.get(node)?.inventory?.understands?.includes(poolPauses) ?? false;
-}
 
 export class PoolSessions {
   readonly #options: PoolOptions;
@@ -38,7 +33,6 @@ export class PoolSessions {
     const { node, socket, addresses, settings } = pooler;
     const unreachable = { pooler, error: "the agent is unreachable" };
     if (!hub.isOnline(node)) return unreachable;
-    if (!canPausePools(this.#options, node)) return { pooler, error: "the agent is too old" };
     const [finishMs, maxPauseMs] = [settings.finishS * 1000, settings.maxPauseS * 1000];
     const request: PoolRequest = {
       id: this.#ids.get(pooler) ?? "",

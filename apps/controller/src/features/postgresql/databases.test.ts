@@ -1,7 +1,6 @@
 /** A replicated database through the API, with fake agents: its settings, restarts, status, source and backup machine. */
 import { X509Certificate } from "node:crypto";
 import type { DatabaseSamples, DatabaseView, DeploymentView, JobView, PlanView } from "@bulkhead/api";
-import { supportedFeatures } from "@bulkhead/core/fields";
 import { beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { eventually, startStory } from "../../testing/story.ts";
 import { passTime, skipWatchPeriods, useTimeTravel } from "../../testing/time-travel.ts";
@@ -52,14 +51,8 @@ async function untilActivity(id: string, text: string): Promise<void> {
   });
 }
 
-async function setFeatures(node: string, understands: readonly string[]): Promise<void> {
-  Object.assign(story.agent(node), { understands }).reportInventory();
-  await passTime(story, 500);
-}
-
 beforeAll(async () => {
   await story.joinAll();
-  for (const node of story.agents.keys()) await setFeatures(node, supportedFeatures);
   pair = new FakePair([story.agent("db-1"), story.agent("db-2")]);
   await passTime(story, 500);
   expect(await story.rig.deploy(file())).toMatchObject({ state: "done" });
@@ -104,22 +97,6 @@ describe("status", () => {
     expect((await story.rig.query("nodes.logs", { name: "db-1", unit })).data).toMatchObject({
       units: [unit],
     });
-  });
-
-  it("sends nothing new to a released agent", async () => {
-    await setFeatures("db-2", ["node logs"]);
-    await passTime(story, 2_500);
-    pair.requests.length = 0;
-    const { servers, logName: unit } = await view();
-    expect(servers[1]).toMatchObject({
-      role: "replica",
-      status: null,
-      error: expect.stringContaining("too old"),
-    });
-    expect((await story.rig.query("nodes.logs", { name: "db-2", unit })).status).toBe(409);
-    expect((await story.rig.mutate("databases.restart", sql)).message).toContain("too old");
-    expect(pair.requests.filter(({ node }) => node === "db-2")).toEqual([]);
-    await setFeatures("db-2", supportedFeatures);
   });
 
   it("creates a user, whose password only the caller and the primary get", async () => {

@@ -55,11 +55,6 @@ export const say = defineMessages({
     reason: "That job may stop or replace the database.",
     fix: "Wait for it to finish, and try again.",
   }),
-  "old-agent": (id: string, node: string) => ({
-    message: `The agent on ${node} is too old to restart ${id}`,
-    reason: "Both nodes' agents take part in a restart.",
-    ...fixBy("Update the agent", { kind: "updateAgent", node }),
-  }),
   "no-primary": (id: string) => ({
     message: `${id} has no primary`,
     reason: "It is offline, is following a source, or is not reporting.",

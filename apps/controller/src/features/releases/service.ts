@@ -62,7 +62,7 @@ export async function planNow(
   const hosts = (policy?.hosts ?? []).flatMap(({ node }) => fleet.machine(node) ?? []);
   const current = options.versions.get(cluster) ?? null;
   const planned = planRelease(request, { fleet, hosts, current, queuedBehind });
-  const asked = planned.machines.filter(({ name, skip }) => skip === null && fleet.machine(name)?.canRelease);
+  const asked = planned.machines.filter(({ skip }) => skip === null);
   const answers = asked.map(async ({ name }) => {
     const { outcome, message } = await checkScript(options, name, queuedBehind !== null);
     return outcome === "accepted" ? [] : [render(say("cannot-release", name, message))];

@@ -141,15 +141,6 @@ describe("a named secret", () => {
     expect(twoLines).toMatchObject({ status: 400, text: expect.not.stringContaining("Named") });
   });
 
-  it("needs agents that know it", async () => {
-    expect(errors(await plan(yaml))).toEqual(["B-agent"]);
-    for (const agent of story.agents.values()) {
-      agent.understands = ["named secrets"];
-      agent.reportInventory();
-    }
-    await eventually(async () => expect(errors(await plan(yaml))).toEqual([]));
-  });
-
   it("reaches only the nodes that use it, and is shown nowhere", async () => {
     await deploy(yaml);
     expect(delivered()).toEqual({ "db-1": ["Named-1"], "db-2": ["Named-1"] });
@@ -202,7 +193,6 @@ describe("a named secret", () => {
     await deploy(both, await tokenOf("admin", ["data"]), ["data"]);
     await story.agent("db-2").disconnect();
     const enrolledAgain = story.rig.agent("db-2");
-    enrolledAgain.understands = ["named secrets"];
     await enrolledAgain.enrol(
       (await root().mutate<{ token: string }>("nodes.createToken", { name: "db-2" })).data.token,
     );

@@ -6,7 +6,6 @@ import {
   type ServicePeriods,
   type UsageHistory,
 } from "@bulkhead/api";
-import { nodeUsage } from "@bulkhead/core/fields";
 import { sampleGroupView, sampleResourceView } from "@bulkhead/core/mscs/testing/sample";
 import type { RuleView } from "@bulkhead/core/wlbs";
 import { startTestServer, type TestDatabase, type TestServer } from "@bulkhead/db/testing/database";
@@ -71,7 +70,7 @@ function reportReplica(): void {
     disks: [{ path: "/", ...amount }],
     updates: { state: "counting" },
   };
-  agent.understands = [nodeUsage];
+  agent.takesPolls = true;
   agent.answer = () => ({ code: "ok", message: "", data });
   agent.reportInventory();
 }

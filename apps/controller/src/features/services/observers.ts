@@ -1,5 +1,4 @@
 /** Sends checks to observers. Those for one observer in one turn of the event loop share a signed command. */
-import { outsideChecks } from "@bulkhead/core/fields";
 import { type CheckResult, checksPerCommandMax, type OutsideCheck } from "@bulkhead/core/outside";
 import { readCheckResults } from "@bulkhead/protocol";
 import type { Base } from "../../base/feature.ts";
@@ -25,13 +24,9 @@ export class Observers {
     this.#options = options;
   }
 
-  /** A released agent would disconnect if it got the command. */
   isAvailable(node: string): boolean {
     const { live, clock } = this.#options;
-    const entry = live.get(node);
-    return (
-      live.isFresh(entry, clock.nowMs()) && (entry.inventory?.understands?.includes(outsideChecks) ?? false)
-    );
+    return live.isFresh(live.get(node), clock.nowMs());
   }
 
   /** Null if the observer gives no valid answer. Never rejects. */

@@ -2,7 +2,6 @@
 import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
-import { outsideChecks } from "@bulkhead/core/fields";
 import type { WlbsStatus } from "@bulkhead/core/wlbs";
 import { defaultLinkTiming } from "@bulkhead/net";
 import type { ToController } from "@bulkhead/protocol";
@@ -43,7 +42,7 @@ export class SimulatedAgent extends FakeAgent {
       controller: baseUrl,
     };
     this.followsAddresses = true;
-    this.understands = [outsideChecks];
+    this.takesPolls = true;
     this.answer = ({ args }) => {
       const result = {
         outcome: "passed",

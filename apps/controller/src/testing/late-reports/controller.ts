@@ -1,6 +1,5 @@
 /** The controller's real judges, commands and jobs, on a simulated clock and a database that stores nothing. */
 import type { Actor, Services } from "@bulkhead/api";
-import { supportedFeatures } from "@bulkhead/core/fields";
 import { render } from "@bulkhead/core/fleet";
 import { type Plan, planFleet } from "@bulkhead/core/plan";
 import { silentLogger } from "@bulkhead/runtime";
@@ -46,7 +45,6 @@ function planOf(yaml: string): Plan {
     servicesSeen: [],
     agentVersion: "0.4.0",
     online: true,
-    understands: [...supportedFeatures],
   };
   const nodes = nodeNames.map((name) => {
     return {
@@ -126,7 +124,7 @@ export async function startModelController(
     people: {},
     secrets: { namedSecrets: { valuesOn: () => [], withoutLiterals: (_: null, part: object) => part } },
     serviceHistory: { periods: { around: async () => [], recorded: async () => new Map() } },
-    pools: { support: () => "no-pools", withNames: (act: object) => act },
+    pools: { hasPools: () => false, withNames: (act: object) => act },
     deployments: { rollouts: { isBusy: () => false } },
     keyRotation: { rotations: { view: nothing } },
     agentUpdates: { updates: { view: nothing } },

@@ -1,6 +1,5 @@
 /** An agent on a model machine. Reading its state takes time, so it answers before its report can show the effect. */
 import type { Depth } from "@bulkhead/core/evidence";
-import { supportedFeatures } from "@bulkhead/core/fields";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import {
   type CommandResult,
@@ -77,7 +76,6 @@ export class ModelAgent {
       kernel: "6.1",
       system: { name: "Model", bootId: `boot-${this.boots}`, bootedAt: 1, reboot },
       addresses: [{ interface: "eth0", address: addressOf(this.name), prefixLength: 24 }],
-      understands: [...supportedFeatures],
       servicesSeen: [],
     };
   }

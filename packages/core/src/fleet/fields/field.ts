@@ -86,11 +86,8 @@ export interface Shape {
   codec?: Codec;
   /** The shape on the wire, where a codec or wider limits make it differ. */
   stored?: Shape;
-  /**
-   * Added after version 0.1, so a plan that uses it needs agents that report the feature. Such a field is omitted from the intent and
-   * policy while it has its default. A string is the feature's name; true derives the name from the field.
-   */
-  later?: true | string;
+  /** A plan that uses this field, option or type needs agents of at least this level (`agent-level.ts`). */
+  minAgentLevel?: number;
   /** The allowed values, for the reference, where the kind does not describe them. */
   values?: string;
 }
@@ -98,6 +95,11 @@ export interface Shape {
 /** A named member of an object. Tables list fields in the order in which `bulkhead export` writes them. */
 export interface Field extends Shape {
   name: string;
+  /**
+   * Omitted from the intent and the policy while it has its default. Every new field needs this, so that stored plans keep their hashes,
+   * and older agents can read the policies that don't use it.
+   */
+  isSparse?: true;
   title: string;
   /** The help text that is shown below the field. */
   help: string;
@@ -173,7 +175,7 @@ type FieldValue<F> =
   | (F extends NeverNull ? never : F extends { fallback: null } ? null : never);
 
 /** Fields that are absent while they have their default. */
-type Sparse<F> = F extends { later: true | string } ? F : undefined extends ShapeValue<F> ? F : never;
+type Sparse<F> = F extends { isSparse: true } ? F : undefined extends ShapeValue<F> ? F : never;
 type Spread = { storedAs: readonly string[] };
 
 /** The intersection of what the spread fields store. */

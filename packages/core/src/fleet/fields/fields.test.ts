@@ -1,14 +1,12 @@
-/** A field that is added at any depth is read, written, sent, compared and gated without further code. */
+/** A field that is added at any depth is read, written, sent and gated without further code. */
 import { expect, test } from "vitest";
 import * as z from "zod";
-import { featuresOf, usedFeatures } from "./features.ts";
 import { type Field, optional, type Shape } from "./field.ts";
-import { fieldChanges } from "./formatting.ts";
-import { readFields, writeFields } from "./values.ts";
+import { agentLevelFor, readFields, writeFields } from "./values.ts";
 import { wireShape } from "./wire.ts";
 
 const fields = [
-  { name: "tags", title: "Tags", help: "", kind: "names", ...optional, later: true },
+  { name: "tags", title: "Tags", help: "", kind: "names", ...optional, isSparse: true, minAgentLevel: 2 },
   {
     name: "limit",
     title: "Limit",
@@ -23,7 +21,8 @@ const fields = [
         kind: "number",
         fallback: 1,
         isRequired: false,
-        later: true,
+        isSparse: true,
+        minAgentLevel: 3,
       },
     ],
     text: ({ rate }: { rate: number }): string => `${rate} per second`,
@@ -36,9 +35,8 @@ const shape: Shape = { kind: "object", plural: "rules", fields };
 const plain = readFields(fields, {});
 const written = { tags: ["a"], limit: { burst: 9 } };
 const full = readFields(fields, written);
-const features = (values: object): string[] => usedFeatures(shape, values).map(({ feature }) => feature);
 
-test("later fields stay out of the policy while they have their default", () => {
+test("sparse fields stay out of the policy while they have their default", () => {
   expect(plain).toStrictEqual({ limit: { rate: 5 } });
   expect(readFields(fields, { tags: [], limit: { burst: 1 } })).toStrictEqual(plain);
   expect(full).toStrictEqual({ tags: ["a"], limit: { rate: 5, burst: 9 } });
@@ -49,10 +47,9 @@ test("only what differs from the default is written", () => {
   expect(writeFields(fields, full)).toEqual(written);
 });
 
-test("newer agents are needed only where a later field is used", () => {
-  expect(featuresOf(shape)).toEqual(["the field tags of rules", "the field burst of limit of rules"]);
-  expect(features(plain)).toEqual([]);
-  expect(features(full)).toEqual(featuresOf(shape));
+test("newer agents are needed only where a new field is used", () => {
+  const values = [plain, readFields(fields, { tags: ["a"] }), full];
+  expect(values.map((each) => agentLevelFor(shape, each))).toEqual([0, 2, 3]);
 });
 
 test("the wire format accepts policies with and without them, and no unknown field", () => {
@@ -61,11 +58,4 @@ test("the wire format accepts policies with and without them, and no unknown fie
     (each) => wire.safeParse(each).success,
   );
   expect(accepted).toEqual([true, true, false]);
-});
-
-test("a plan names a later field that its parent's summary leaves out", () => {
-  expect(fieldChanges(fields, { before: plain, after: full })).toEqual([
-    { title: "tags", from: "none", to: "a" },
-    { title: "burst of the limit", from: "1", to: "9" },
-  ]);
 });

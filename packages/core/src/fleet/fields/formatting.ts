@@ -1,7 +1,6 @@
 /** Formats policy values for plans and displays. The output is part of the plan hash, so its wording must not change. */
-import { usedFeatures } from "./features.ts";
-import { type Field, policyFields, type Shape } from "./field.ts";
-import { defaultOf, hasDefault, isWritten, valueIn } from "./values.ts";
+import { type Field, policyFields } from "./field.ts";
+import { hasDefault, isWritten, valueIn } from "./values.ts";
 
 interface Change {
   before: object;
@@ -24,26 +23,8 @@ export type ValueChange = { title: string; from: string; to: string };
 export function fieldChanges(fields: readonly Field[], change: Change): ValueChange[] {
   return policyFields(fields).flatMap((field) => {
     const text = (values: object): string => fieldText(field, valueIn(field, values));
-    return [
-      { title: inSentence(field.title), from: text(change.before), to: text(change.after) },
-      ...(field.text ? newerFields(field, change) : []),
-    ].filter(({ from, to }) => from !== to);
-  });
-}
-
-/** A field's `text` covers only the members that version 0.1 had. Each newer member gets its own sentence. */
-function newerFields(field: Field, change: Change): ValueChange[] {
-  const isMember = (shape: Shape): shape is Field => shape !== field && shape.later === true;
-  const usedIn = (parent: object): Map<Shape, unknown> =>
-    new Map(
-      usedFeatures(field, valueIn(field, parent), { parent }).map(({ shape, value }) => [shape, value]),
-    );
-  const [before, after] = [usedIn(change.before), usedIn(change.after)];
-  return [...new Set([...before.keys(), ...after.keys()])].filter(isMember).map((member) => {
-    const text = (used: Map<Shape, unknown>): string =>
-      fieldText(member, used.has(member) ? used.get(member) : defaultOf(member, {}));
-    const title = `${inSentence(member.title)} of the ${inSentence(field.title)}`;
-    return { title, from: text(before), to: text(after) };
+    const [from, to] = [text(change.before), text(change.after)];
+    return from === to ? [] : { title: inSentence(field.title), from, to };
   });
 }
 

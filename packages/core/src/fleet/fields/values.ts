@@ -77,8 +77,24 @@ export function optionFor({ kind, options = [] }: Shape, written: unknown): Shap
   return isRecord(written) ? options.find((option) => option.kind === "object") : undefined;
 }
 
+/** The highest `minAgentLevel` among the parts of the schema that a value uses, or 0. `parent` is the object that contains the value. */
+export function agentLevelFor(shape: Shape, value: unknown, parent: object = {}): number {
+  const { item, fields = [], codec, minAgentLevel = 0 } = shape;
+  const inner = codec && value !== null ? codec.write(value, parent) : value;
+  if (typeof inner !== "object" || inner === null) return minAgentLevel;
+  const option = optionFor(shape, inner);
+  return Math.max(
+    minAgentLevel,
+    ...(item ? Object.values(inner).map((each) => agentLevelFor(item, each, parent)) : []),
+    option ? agentLevelFor(option, inner, parent) : 0,
+    ...fields
+      .filter((field) => !field.isSparse || !hasDefault(field, inner))
+      .map((field) => agentLevelFor(field, valueIn(field, inner), inner)),
+  );
+}
+
 function store(field: Field, value: unknown, values: Values): void {
-  if (value === undefined || (field.later && isSameJson(value, defaultOf(field, values)))) return;
+  if (value === undefined || (field.isSparse && isSameJson(value, defaultOf(field, values)))) return;
   if (field.storedAs) Object.assign(values, value);
   else values[field.name] = value;
 }

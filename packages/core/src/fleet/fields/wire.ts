@@ -27,7 +27,7 @@ export function wireShape<const Fields extends readonly Field[]>(fields: Fields)
 
 function fieldSchema(field: Field): z.ZodType {
   const schema = valueSchema(field);
-  if (field.later) return schema.exactOptional();
+  if (field.isSparse) return schema.exactOptional();
   const hasNoDefault = !field.isRequired && !field.usual && writtenDefault(field) === null;
   return hasNoDefault || field.stored?.isNullable ? schema.nullable() : schema;
 }

@@ -36,8 +36,7 @@ const planCodes = {
   "B-takes-back": "Warning: the file would revert changes that others deployed while it was being edited.",
   "B-not-enrolled": "Every node is enrolled.",
   "B-one-cluster": "A node belongs to only one cluster.",
-  "B-agent":
-    "The agents support the features that the file uses. Features added after 0.1 need a newer agent.",
+  "B-agent": "The agents of the online nodes are new enough for the fields that the file uses.",
   "B-address": "Virtual and dedicated IPs are valid host addresses.",
   "B-vip-count": "A cluster has 1 to 32 virtual IPs.",
   "B-keepalived":

@@ -10,7 +10,7 @@ import {
   valueIn,
 } from "../../fleet/index.ts";
 import { checkCommand, commandFields, userField, type WrittenCommand } from "../../probes/program-fields.ts";
-import { managedDatabases, secretOnly } from "../databases/fields.ts";
+import { secretOnly } from "../databases/fields.ts";
 import { defaultBackupDirectory } from "./managed.ts";
 
 /** A weekly backup, and a day to spare. */
@@ -71,8 +71,6 @@ const s3Fields = [
   },
 ] as const satisfies readonly Field[];
 
-const later = managedDatabases;
-
 const managedFields = [
   {
     name: "machine",
@@ -80,7 +78,7 @@ const managedFields = [
     help: "Bulkhead then backs the replicated database up with pgBackRest. This machine takes the backups, stores them and tests them. It can be any enrolled machine outside the front tier, except a node of this pair.",
     kind: "node",
     ...optional,
-    later,
+    isSparse: true,
   },
   {
     name: "encryptionKey",
@@ -88,7 +86,7 @@ const managedFields = [
     help: "The repository's key, which cannot be changed. Keep a copy outside the fleet, because no backup can be restored without it.",
     ...secretOnly,
     ...optional,
-    later,
+    isSparse: true,
   },
   {
     name: "directory",
@@ -97,7 +95,7 @@ const managedFields = [
     kind: "path",
     defaultText: `${defaultBackupDirectory}, or the top of the bucket`,
     ...optional,
-    later,
+    isSparse: true,
   },
   {
     name: "s3",
@@ -106,7 +104,7 @@ const managedFields = [
     kind: "object",
     fields: s3Fields,
     ...optional,
-    later,
+    isSparse: true,
   },
   {
     name: "dailyAt",
@@ -117,7 +115,7 @@ const managedFields = [
     pattern: { source: "^([01]\\d|2[0-3]):[0-5]\\d$", says: "write a time such as 02:30" },
     values: "`HH:MM`",
     ...defaultsTo("02:30"),
-    later,
+    isSparse: true,
   },
   {
     name: "keepDays",
@@ -126,7 +124,7 @@ const managedFields = [
     kind: "number",
     range: [1, 3_650],
     ...defaultsTo(14),
-    later,
+    isSparse: true,
   },
   {
     name: "testEveryDays",
@@ -135,7 +133,7 @@ const managedFields = [
     kind: "number",
     range: [0, 365],
     ...defaultsTo(7),
-    later,
+    isSparse: true,
   },
 ] as const satisfies readonly Field[];
 
@@ -234,5 +232,5 @@ export const backupField = {
   text: backupText,
   ...optional,
   empty: "pgBackRest, if archive_command runs it",
-  later: true,
+  isSparse: true,
 } as const satisfies Field;

@@ -10,12 +10,6 @@ import {
 import { readClientRule } from "./clients.ts";
 import { isReservedSetting, settingNamePattern } from "./setting-names.ts";
 
-/** The name of the feature. It covers these fields, backups that Bulkhead takes, and the command `node.database`. */
-export const managedDatabases = "managed databases";
-
-/** The name of the feature. It covers `leaveBehind` and the request `compare`. */
-export const sourceComparisons = "comparisons with a source";
-
 /** The name of a user and database that Bulkhead creates. */
 export const databaseNamePattern = /^[A-Za-z_][\w-]{0,62}$/;
 export const databaseNameHint = "Enter up to 63 letters, digits, _ and -, starting with a letter.";
@@ -120,7 +114,8 @@ const followFields = [
     length: [0, 500],
     values: "up to 500 entries",
     ...defaultsTo([]),
-    later: sourceComparisons,
+    isSparse: true,
+    minAgentLevel: 2,
   },
 ] as const satisfies readonly Field[];
 
@@ -136,7 +131,7 @@ export const declaredFields = [
     kind: "parameters",
     check: checkSettings,
     ...optional,
-    later: managedDatabases,
+    isSparse: true,
   },
   {
     name: "clients",
@@ -149,7 +144,7 @@ export const declaredFields = [
     values: "up to 200 lines",
     text: (lines: readonly string[]): string => lines.join("; ") || "those in pg_hba.conf",
     ...defaultsTo([]),
-    later: managedDatabases,
+    isSparse: true,
   },
   {
     name: "follow",
@@ -160,6 +155,6 @@ export const declaredFields = [
     text: (source: Source): string =>
       `${sourceName(source)} on port ${source.port}, as ${source.user} with ${source.password}${source.tlsCaFile ? `, verified by ${source.tlsCaFile}` : ""}${source.willReindex ? ", with any collation version" : ""}${source.leaveBehind?.length ? `, without ${source.leaveBehind.join(", ")}` : ""}`,
     ...optional,
-    later: managedDatabases,
+    isSparse: true,
   },
 ] as const satisfies readonly Field[];

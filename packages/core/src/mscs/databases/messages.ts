@@ -15,7 +15,7 @@ export const databaseRequest = z.discriminatedUnion("ask", [
   z.object({ ask: z.literal("create"), ...target, name: word, isForReplication: z.boolean() }),
   z.object({ ask: z.literal("sessionState"), ...target }),
   z.object({ ask: z.literal("source"), ...target }),
-  /** Compares the node with its declared source. Only for agents that support `sourceComparisons`. */
+  /** Compares the node with its declared source. Needs agent level 2. */
   z.object({ ask: z.literal("compare"), ...target, before: z.enum(["copy", "cutover"]) }),
   z.object({ ask: z.literal("cutOver"), ...target }),
   ...backupRequests,

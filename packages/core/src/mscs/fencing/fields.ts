@@ -45,7 +45,6 @@ export const fenceDeviceFields = [
 const [agentField, parametersField, { isAlwaysWritten: _, ...nodesField }] = fenceDeviceFields;
 
 export const defaultWatchdogDevice = "/dev/watchdog";
-const watchdogFeature = "watchdog fencing";
 
 export const fencingFields = [
   { ...agentField, ...optional },
@@ -60,7 +59,7 @@ export const fencingFields = [
     length: [0, 7],
     item: { kind: "object", fields: fenceDeviceFields },
     ...defaultsTo([]),
-    later: "fallback fence devices",
+    isSparse: true,
   },
   {
     name: "watchdog",
@@ -68,7 +67,7 @@ export const fencingFields = [
     help: "A node that hangs or loses quorum resets itself. Needs a witness, a watchdog device and the package sbd. Fence devices are tried first.",
     kind: "flag",
     ...defaultsTo(false),
-    later: watchdogFeature,
+    isSparse: true,
   },
   {
     name: "watchdogDevice",
@@ -79,7 +78,7 @@ export const fencingFields = [
     pattern: { source: "^/dev/watchdog[0-9]*$", says: "expected /dev/watchdog or /dev/watchdogN" },
     values: "/dev/watchdog or /dev/watchdogN",
     ...defaultsTo(defaultWatchdogDevice),
-    later: watchdogFeature,
+    isSparse: true,
   },
 ] as const satisfies readonly Field[];
 

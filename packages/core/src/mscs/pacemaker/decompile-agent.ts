@@ -120,7 +120,7 @@ function guessSettings({ agent, attributes }: CibPrimitive, group: MscsGroup): R
 
 /** `field` is undefined for the prefix length of an address. */
 function valueOf(field: Field | undefined, text: string | undefined): unknown {
-  if (text === undefined && field?.later) return undefined;
+  if (text === undefined && field?.isSparse) return undefined;
   if (field?.kind === "flag") return text === "yes";
   if (field === undefined || field.kind === "port" || field.kind === "number")
     return Number(text ?? Number.NaN);

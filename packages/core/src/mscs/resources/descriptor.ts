@@ -51,8 +51,8 @@ export interface AgentMapping<Values> {
 
 export interface Descriptor<Name extends string, Fields extends readonly Field[]> {
   type: Name;
-  /** Set for every type added after 0.1, because agent 0.1 rejects a policy with an unknown type. */
-  later?: true;
+  /** Set for a type that older agents reject. */
+  minAgentLevel?: number;
   /** The type's name in Cluster Administrator, or our own name if it had none. */
   title: string;
   help: string;

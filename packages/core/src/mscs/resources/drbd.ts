@@ -10,7 +10,6 @@ export const isDrbdDevice = (device: string): boolean => device.startsWith("/dev
 
 export const drbd = defineResourceType({
   type: "drbd",
-  later: true,
   title: "DRBD Mirror",
   help: "A local disk that DRBD mirrors to the other node. It is writable on the group's owner.",
   fields: [

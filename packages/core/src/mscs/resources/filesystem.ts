@@ -47,7 +47,7 @@ export const filesystem = defineResourceType({
       kind: "flag",
       // Pacemaker restarts a resource whose agent changes, so an update must not enable this.
       ...defaultsTo(false),
-      later: true,
+      isSparse: true,
     },
   ],
   requires: [],

@@ -26,7 +26,7 @@ export const genericService = defineResourceType({
       kind: "choice",
       choices: ["systemd", "lsb", "service"],
       ...defaultsTo("systemd"),
-      later: "init scripts as resources",
+      isSparse: true,
     },
   ],
   mayRun: ["both"],

@@ -47,7 +47,7 @@ export const postgresql = defineResourceType({
       help: "Needed only if postgresql.conf is not in the data directory. On Debian it is in /etc/postgresql/VERSION/main. It must be the same on both nodes.",
       kind: "path",
       ...optional,
-      later: true,
+      isSparse: true,
     },
   ],
   requires: [],

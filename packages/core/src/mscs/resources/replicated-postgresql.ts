@@ -4,12 +4,8 @@ import { defaultsTo, optional } from "../../fleet/index.ts";
 import { declaredFields } from "../databases/fields.ts";
 import { defineResourceType } from "./descriptor.ts";
 
-/** The name of the feature, which the witness's agent must support too. */
-export const takeoverWithoutFencing = "takeovers without fencing";
-
 export const replicatedPostgresql = defineResourceType({
   type: "replicatedPostgresql",
-  later: true,
   title: "Replicated PostgreSQL",
   help: "A PostgreSQL primary on the group's owner and a replica on the other node, each on its own disk. Bulkhead creates the replica. It needs a witness, PostgreSQL 13 or newer, and fencing unless waitForFencing is off.",
   fields: [
@@ -58,7 +54,7 @@ export const replicatedPostgresql = defineResourceType({
       help: "No commit is acknowledged while it is on one disk only, so commits wait for as long as either node is down.",
       kind: "flag",
       ...defaultsTo(false),
-      later: true,
+      isSparse: true,
     },
     {
       name: "waitForFencing",
@@ -66,7 +62,7 @@ export const replicatedPostgresql = defineResourceType({
       help: "If this is off, the witness decides which node continues, so a takeover needs no fence device. The group can then have only addresses beside the database, and the witness needs TCP port 5404. Changing it restarts nothing.",
       kind: "flag",
       ...defaultsTo(true),
-      later: takeoverWithoutFencing,
+      isSparse: true,
     },
     {
       name: "tlsCaFile",
@@ -74,7 +70,7 @@ export const replicatedPostgresql = defineResourceType({
       help: "A file on both nodes. The replica then connects only with TLS, and verifies the primary's certificate.",
       kind: "path",
       ...optional,
-      later: true,
+      isSparse: true,
     },
     {
       name: "tlsName",
@@ -83,7 +79,7 @@ export const replicatedPostgresql = defineResourceType({
       kind: "hostName",
       defaultText: "the name of the primary's node",
       ...optional,
-      later: true,
+      isSparse: true,
     },
     ...declaredFields,
   ],

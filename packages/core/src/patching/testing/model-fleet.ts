@@ -91,7 +91,6 @@ export class ModelFleet {
       peers: members[cluster].filter((peer) => peer !== name),
       isReporting: this.#isOn(name),
       bootId: this.#isOn(name) ? `${this.node(name).boots}` : null,
-      canPatch: true,
       hasForeignPair: false,
       machineId: name,
       keepalived: [],

@@ -19,7 +19,6 @@ function fleet(...changes: Change[]): { intent: Intent; inventory: Inventory } {
     }));
     inventory.nodes.push({ ...nodeOf(inventory, "db-1"), name, machineId: name, addresses });
   }
-  for (const node of inventory.nodes) node.understands = [...(node.understands ?? []), "watchdog fencing"];
   intent.mscs["mail"] = { ...pairOf(intent), nodes: ["mail-1", "mail-2"], groups: {} };
   for (const change of changes) change(intent, inventory);
   return { intent, inventory };

@@ -1,96 +1,43 @@
-/** B-agent: a policy may only use features that the node's agent supports. */
+/** B-agent: a policy may only use fields that the node's agent can read. */
 
-import { namedSecrets, renumbering } from "../../agent-features.ts";
-import { defineMessages, getOwn, type Shape, usedFeatures } from "../../fleet/index.ts";
-import {
-  hasWitnessTerm,
-  linksOf,
-  managedDatabases,
-  pairShape,
-  takeoverWithoutFencing,
-} from "../../mscs/index.ts";
-import { secretsUsedBy } from "../../secrets/index.ts";
+import { fixBy } from "../../fixes/fix.ts";
+import { agentLevelFor, defineMessages } from "../../fleet/index.ts";
+import { pairShape } from "../../mscs/index.ts";
 import { clusterShape } from "../../wlbs/index.ts";
-import type { Policies } from "../clusters.ts";
 import { nodeNamed } from "../intent-queries.ts";
 import { named, type RefusalMessage, refusal } from "../refusals.ts";
 import type { Intent, Inventory } from "../types.ts";
 
-interface RequiredFeature {
-  feature: string;
-  /** The nodes whose agents must support the feature. */
-  users: string[];
-}
-
 const say = defineMessages({
-  "unsupported-feature": (nodes: string[], feature: string) => {
-    const [agents, does] = nodes.length === 1 ? ["agent", "does"] : ["agents", "do"];
-    return refusal("B-agent", named("node", ...nodes), {
-      message: `The ${agents} on ${nodes.join(", ")} ${does} not support ${feature}`,
+  "older-agent": (node: string, cluster: string) =>
+    refusal("B-agent", named("node", node), {
+      message: `The agent on ${node} is too old for the settings of ${cluster}`,
       reason: "An agent rejects a policy that it does not understand and keeps the previous one.",
-      fix: `Update the ${agents} first: run the install command on ${nodes.join(", ")}.`,
-    });
-  },
+      ...fixBy("Update the agent first", { kind: "updateAgent", node }),
+    }),
 });
 
+/** The agent level that each host of a cluster and each node of a pair needs to read its policy. */
+export function neededAgentLevels({
+  wlbs,
+  mscs,
+}: Intent): { node: string; cluster: string; level: number }[] {
+  const members = (cluster: string, nodes: readonly string[], level: number) =>
+    nodes.map((node) => ({ node, cluster, level }));
+  return [
+    ...Object.entries(wlbs).flatMap(([name, cluster]) =>
+      members(name, Object.keys(cluster.hosts), agentLevelFor(clusterShape, cluster)),
+    ),
+    ...Object.entries(mscs).flatMap(([name, pair]) =>
+      members(name, pair.nodes, agentLevelFor(pairShape, pair)),
+    ),
+  ];
+}
+
+/** An offline node doesn't count, or a dead machine would block every plan. It gets its policy once it is back and updated. */
 export function checkAgents(intent: Intent, inventory: Inventory): RefusalMessage[] {
-  return checkSupport(requiredFeatures(intent), inventory);
-}
-
-/** Older agents can give a replaced node a new address, but cannot move both nodes to another network. */
-export function checkRenumbering(before: Policies, after: Policies, inventory: Inventory): RefusalMessage[] {
-  const users = Object.keys(after).filter((node) => {
-    const [old, now] = [getOwn(before, node), getOwn(after, node)];
-    if (old?.service !== "mscs" || now?.service !== "mscs" || now.mscs.engine !== "made") return false;
-    const links = linksOf(now.mscs);
-    return linksOf(old.mscs).some((link, number) => {
-      const next = links[number];
-      return link && next && !link.some((address) => next.includes(address));
-    });
-  });
-  return checkSupport([{ feature: renumbering, users }], inventory);
-}
-
-function checkSupport(needed: readonly RequiredFeature[], inventory: Inventory): RefusalMessage[] {
-  return needed.flatMap(({ feature, users }) => {
-    const old = users.filter((name) => {
-      const node = nodeNamed(inventory, name);
-      return node !== undefined && !(node.understands ?? []).includes(feature);
-    });
-    return old.length === 0 ? [] : say("unsupported-feature", old, feature);
+  return neededAgentLevels(intent).flatMap(({ node, cluster, level }) => {
+    const { online, agentLevel = level } = nodeNamed(inventory, node) ?? {};
+    return online && agentLevel < level ? say("older-agent", node, cluster) : [];
   });
 }
-
-/** The features that the intent uses, each with the nodes that must support it. */
-function requiredFeatures(intent: Intent): RequiredFeature[] {
-  const clusters = Object.values(intent.wlbs).map((cluster) => ({
-    users: Object.keys(cluster.hosts),
-    features: [...featuresUsedBy(clusterShape, cluster), ...secretFeatures(cluster.rules)],
-  }));
-  const pairs = Object.values(intent.mscs).map((pair) => ({
-    users: pair.nodes,
-    features: [...featuresUsedBy(pairShape, pair), ...secretFeatures(pair)],
-  }));
-  const witnesses = Object.values(intent.mscs).flatMap(({ witness, groups }) =>
-    witness === null || !Object.values(groups).some(hasWitnessTerm)
-      ? []
-      : [{ users: [witness], features: [takeoverWithoutFencing] }],
-  );
-  const backupMachines = Object.values(intent.mscs)
-    .flatMap(({ groups }) => Object.values(groups))
-    .flatMap(({ backup }) =>
-      backup?.machine ? [{ users: [backup.machine], features: [managedDatabases] }] : [],
-    );
-  const all = [...clusters, ...pairs, ...witnesses, ...backupMachines];
-  return [...new Set(all.flatMap(({ features }) => features))].map((feature) => ({
-    feature,
-    users: [
-      ...new Set(all.filter(({ features }) => features.includes(feature)).flatMap(({ users }) => users)),
-    ],
-  }));
-}
-
-const secretFeatures = (part: object) => (secretsUsedBy(part).length > 0 ? [namedSecrets] : []);
-
-const featuresUsedBy = (shape: Shape, value: object): string[] =>
-  usedFeatures(shape, value).map(({ feature }) => feature);

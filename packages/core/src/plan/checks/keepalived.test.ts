@@ -42,7 +42,6 @@ describe("a plan", () => {
           ...change,
         });
     }
-    for (const node of inventory.nodes) node.understands = ["the field replaces of WLBS clusters"];
     const report = planFleet({ intent, inventory, parent: parent && { hash: "0", plan: parent } });
     const about = report.refusals.filter(({ rule }) => ["B-keepalived", "R4", "R5", "R18"].includes(rule));
     return {

@@ -1,6 +1,5 @@
 /** The checks for pairs, networks, groups and resources (R21 to R29, and Bulkhead's own). */
 import { describe, expect, it } from "vitest";
-import { supportedFeatures } from "../../agent-features.ts";
 import { render } from "../../fleet/index.ts";
 import type { MscsResource } from "../../mscs/index.ts";
 import { sampleCommon } from "../../mscs/testing/sample.ts";
@@ -68,7 +67,6 @@ describe("a pair", () => {
       "no witness, with replicated data",
       ["B-protection error"],
       (intent, { nodes }) => {
-        for (const node of nodes) node.understands = [...supportedFeatures];
         pairOf(intent).witness = null;
         sqlOf(intent).resources = [{ ...sampleCommon("mirror", []), type: "drbd", resource: "sql" }];
       },

@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { supportedFeatures } from "../../agent-features.ts";
 import { render } from "../../fleet/index.ts";
 import type { MscsResource } from "../../mscs/index.ts";
 import { sampleCommon } from "../../mscs/testing/sample.ts";
@@ -21,13 +20,12 @@ const app = (more: object = {}): MscsResource => ({
 const both = { resources: [app({ runs: "both" })] };
 const only = (node: string) => ({ resources: [app({ possibleOwners: [node] })] });
 
-function fleetWith(groups: Groups, features = supportedFeatures) {
+function fleetWith(groups: Groups) {
   return changedFleet((intent, inventory) => {
     const pair = pairOf(intent);
     const base = { ...(pair.groups.sql ?? expect.fail("sql")), preferredOwners: [], resources: [app()] };
     for (const [name, change] of Object.entries(groups)) pair.groups[name] = { ...base, ...change };
-    for (const node of inventory.nodes)
-      Object.assign(node, { agentVersion: "0.3.0", understands: [...features] });
+    for (const node of inventory.nodes) Object.assign(node, { agentVersion: "0.3.0" });
   });
 }
 
@@ -79,16 +77,6 @@ test.each<[Groups, string | null]>([
     .map(render);
   expect(found.map((item) => item.message)).toEqual(message === null ? [] : [message]);
 });
-
-test.each<Groups>([{ a: both }, { a: { startsAfter: ["sql"] } }, { a: { gateways: ["10.77.0.1"] } }])(
-  "older agents don't get %j",
-  (groups) => {
-    const rules = (features?: string[]) =>
-      planFleet({ ...fleetWith(groups, features), parent: null }).refusals.map(({ rule }) => rule);
-    expect(rules([])).toContain("B-agent");
-    expect(rules()).not.toContain("B-agent");
-  },
-);
 
 test("the plan warns about what a running group newly needs", () => {
   const { plan } = planFleet({ ...fleetWith({ a: {} }), parent: null });

@@ -1,6 +1,5 @@
 /** WLBS configurations that are accepted, with or without a warning. */
 import { describe, expect, it } from "vitest";
-import { supportedFeatures } from "../../agent-features.ts";
 import type { Probe } from "../../probes/index.ts";
 import { isBlocking } from "../index.ts";
 import { sampleIntent, sampleRuleIntent } from "../testing/sample.ts";
@@ -53,7 +52,6 @@ describe("a WLBS cluster passes with a warning about", () => {
       "B-multicast",
       (web, { nodes }) => {
         web.heartbeatTransport = "unicast";
-        for (const node of nodes) node.understands = [...supportedFeatures];
       },
     ],
     ["a VIP from another subnet", "R15", (web) => web.vips.push("10.78.0.100/24")],

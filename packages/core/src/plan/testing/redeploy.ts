@@ -1,5 +1,4 @@
 /** Plans edits of the sample fleet on top of a deployed plan. */
-import { supportedFeatures } from "../../agent-features.ts";
 import { canonicalJson } from "../../fleet/index.ts";
 import { type PlanInput, planFleet } from "../planner.ts";
 import type { Intent, Inventory, InventoryNode, Plan, PlanReport } from "../types.ts";
@@ -18,8 +17,7 @@ export const webEdit = ['"affinity":"none"', '"affinity":"single"'] as const;
 export const pairEdit = ['"tokenMs":1000', '"tokenMs":5000'] as const;
 
 export function inventoryWith(changes: Record<string, Partial<InventoryNode>> = {}): Inventory {
-  const understands = [...supportedFeatures];
-  return { nodes: sampleInventory().nodes.map((node) => ({ ...node, understands, ...changes[node.name] })) };
+  return { nodes: sampleInventory().nodes.map((node) => ({ ...node, ...changes[node.name] })) };
 }
 
 /** Its keys are reordered, as in the database. */

@@ -241,7 +241,7 @@ export const riskCodes = {
     title: "Something could not be checked",
     severity: "warn",
     impact: "Unknown.",
-    causes: "A node is offline, its agent is too old, or a program on it did not answer.",
+    causes: "A node is offline, or a program on it did not answer.",
     fix: "Remove the cause that the entry names, and check again.",
     incident: "never",
   },

@@ -3,7 +3,6 @@
 import { execFileSync } from "node:child_process";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { supportedFeatures } from "@bulkhead/core/fields";
 import { type NodePolicy, planFleet } from "@bulkhead/core/plan";
 import { parseFleet } from "@bulkhead/spec";
 import { extractSource } from "@bulkhead/testkit/release-source";
@@ -63,7 +62,6 @@ wlbs:
     servicesSeen: [],
     agentVersion: "0.4.0",
     online: true,
-    understands: [...supportedFeatures],
   }));
   const { plan, refusals } = planFleet({ intent: parsed.intent, inventory: { nodes }, parent: null });
   if (plan === null) throw new Error(JSON.stringify(refusals));

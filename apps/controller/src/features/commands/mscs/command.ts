@@ -169,13 +169,13 @@ async function begin(options: MscsServiceOptions, actor: Actor, begun: CheckedCo
     ? null
     : afterProbes(options, begun, reviewOf(options, { policy, order, run, isPossible }));
   reviews.add(act.id, review);
-  const support = closesConnections(order.verb) ? options.pools.support(policy.cluster, counts) : "no-pools";
+  const hasPools = closesConnections(order.verb) && options.pools.hasPools(policy.cluster);
   const args = {
     order: JSON.stringify(order),
     by: actor.name,
     id: act.id,
     wait: String(isAwaited),
-    ...(support === "ready" && { handover: "true" }),
+    ...(hasPools && { handover: "true" }),
   };
   const timeoutMs = pairTimeLimits(policy.tokenMs)[isAwaited ? "commandEnd" : "commandBegin"];
   const forgetOrder = live.expectOrder(counts, order);
@@ -186,7 +186,7 @@ async function begin(options: MscsServiceOptions, actor: Actor, begun: CheckedCo
       return { result, receipt: live.receipt(node, result) };
     }),
   );
-  const pause = support === "ready" ? accompany(options, begun, { id: act.id, node: counts }) : null;
+  const pause = hasPools ? accompany(options, begun, { id: act.id, node: counts }) : null;
   const { result, receipt } = (await sending).at(-1) ?? { result: noAnswer, receipt: live.receipt(counts) };
   const answered = operationFromResult(act, result, clock.nowMs());
   acts.ended({ pair: policy.cluster, node: counts, act: answered }, receipt);
@@ -197,8 +197,6 @@ async function begin(options: MscsServiceOptions, actor: Actor, begun: CheckedCo
   if (answered.state !== "running") await reviews.settle(answered, receipt);
   else if (result.stamp) await shown;
   const started = { ...reviews.shown(answered), node: counts };
-  if (support === "old-agent")
-    return { ...started, warnings: [`PgBouncer is not paused, because the agent on ${counts} is too old.`] };
   return pause && begun.isForJob ? { ...started, ...(await afterPause(pause)) } : started;
 }
 

@@ -41,7 +41,7 @@ export interface MscsServiceOptions extends OutcomeLog, Pick<Base, "feed" | "log
   reviews: OperationReviews;
   verifier: ServiceVerifier;
   observers: Pick<Observers, "check">;
-  pools: Pick<PoolsFeature, "support" | "accompany">;
+  pools: Pick<PoolsFeature, "hasPools" | "accompany">;
   /** Aborted when the controller stops. */
   stopping: AbortSignal;
   periods: Pick<PeriodLog, "around">;

@@ -1,7 +1,7 @@
 /** Restarts the server of a port rule or a worker, and waits until the host's checks pass again. */
 import type { Actor, CommandOutcome, RestartRequest, UnitsContext } from "@bulkhead/api";
 import { unconfirmedText } from "@bulkhead/core/evidence";
-import { serverUnits, unitRestarts } from "@bulkhead/core/fields";
+import { serverUnits } from "@bulkhead/core/fields";
 import { formatList, fullUnitName } from "@bulkhead/core/fleet";
 import {
   hostsToRetry,
@@ -182,12 +182,10 @@ const unconfirmedOn = (node: string): Result => ({
 
 /** Null once the unit has restarted, and the host has reported since. */
 async function sendRestart(
-  { hub, live, confirmations }: Options,
+  { hub, confirmations }: Options,
   { node, unit }: { node: string; unit: string },
 ): Promise<Result | null> {
   if (!hub.isOnline(node)) return { code: "failed", message: `${node} is not connected to the controller.` };
-  if (!live.get(node)?.inventory?.understands?.includes(unitRestarts))
-    return { code: "refused", message: `The agent on ${node} cannot restart units. Update it.` };
   const result = await hub.command({ node, verb: "node.restartUnit", args: { unit }, timeoutMs });
   if (result.code !== "ok") return result;
   return (await confirmations.observe(node, "health")).state === "done" ? null : unconfirmedOn(node);

@@ -22,7 +22,7 @@ export function inventoryOf(
         machineId: row.machineId,
         addresses: reported?.addresses ?? [],
         ...(reported?.cards ? { cards: reported.cards } : {}),
-        ...(reported?.understands ? { understands: reported.understands } : {}),
+        ...(entry && { agentLevel: entry.agentLevel }),
         ...floatingAddresses(live, entry, now),
         ...(reported?.keepalived ? { keepalived: reported.keepalived } : {}),
         servicesSeen: reported?.servicesSeen ?? [],

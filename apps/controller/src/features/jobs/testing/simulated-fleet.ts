@@ -1,5 +1,4 @@
 /** Agents that obey the commands of every kind of job, and know which of them really serve. */
-import { supportedFeatures } from "@bulkhead/core/fields";
 import type { PairCommand } from "@bulkhead/core/mscs";
 import { sampleGroupView } from "@bulkhead/core/mscs/testing/sample";
 import type { CommandResult, InventoryReport, ReleaseCall, ToController } from "@bulkhead/protocol";
@@ -70,7 +69,6 @@ export class SimulatedMachine extends FakeAgent {
     super({ baseUrl, ...identity });
     this.#fleet = fleet;
     this.speaker = { ...identity, hostname: name, instance: `instance-${name}`, controller: baseUrl };
-    this.understands = [...supportedFeatures];
     this.answer = (command) => this.#obey(command);
   }
 

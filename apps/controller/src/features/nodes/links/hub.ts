@@ -5,7 +5,7 @@
 
 import type { KeyObject } from "node:crypto";
 import type { AuditEvent } from "@bulkhead/core/audit";
-import type { Refusal } from "@bulkhead/core/fleet";
+import { oldestAgentLevel, type Refusal } from "@bulkhead/core/fleet";
 import type { Db } from "@bulkhead/db";
 import type { LinkConnection } from "@bulkhead/net";
 import type { BundleEnvelope, CommandResult, CommandVerb, StatusReport } from "@bulkhead/protocol";
@@ -217,7 +217,7 @@ export class AgentHub {
     const { node, appliedGeneration } = hello;
     const { live, log, addresses, fleetCache, clock } = this.#options;
     addresses.connected(node, session);
-    live.online(node);
+    live.online(node, hello.level ?? oldestAgentLevel);
     this.#applied.set(node, appliedGeneration);
     log.info({ node, appliedGeneration }, "node online");
     if (!isReturn) this.#audit(node, "node.online", { appliedGeneration });

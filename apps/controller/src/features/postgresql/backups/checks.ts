@@ -1,5 +1,4 @@
 /** Asks the owner of a database for its last backup: every few minutes, and at once when something suggests a change. */
-import { backupChecks } from "@bulkhead/core/fields";
 import { isSameJson } from "@bulkhead/core/fleet";
 import {
   type BackupRecord,
@@ -65,8 +64,7 @@ export function createChecks(sources: Sources): Checks {
     entry.failingSinceMs = undefined;
     const node = placementsOf(monitor.of(pair)).find(({ group }) => group === name)?.from;
     if (node === undefined) return `${name} is not running.`;
-    if (!live.get(node)?.inventory?.understands?.includes(backupChecks))
-      return `The agent on ${node} is offline or too old.`;
+    if (!live.get(node)?.inventory) return `The agent on ${node} is offline.`;
     const args = { group: name, source: backup?.command ?? backup?.stanza ?? "" };
     const { code, message, data } = await hub.command({ node, verb: "mscs.backup", args, timeoutMs });
     const report = parseBackupReport(data);

@@ -1,5 +1,4 @@
 /** Asks the three machines of a repository for their version of pgBackRest, their room and their last backup. */
-import { exactRestores } from "@bulkhead/core/fields";
 import type { BackupStatus } from "@bulkhead/core/mscs";
 import { type AskSources, askDatabase } from "../../nodes/ask-database.ts";
 
@@ -7,7 +6,7 @@ export type MachineStatus = BackupStatus & { node: string };
 
 /** An agent of 0.6.0 takes backups, but answers none of the requests that watch them. */
 export function isWatchable({ live }: Pick<AskSources, "live">, node: string): boolean {
-  return live.get(node)?.inventory?.understands?.includes(exactRestores) === true;
+  return (live.get(node)?.agentLevel ?? 0) >= 2;
 }
 
 /** A machine that doesn't answer keeps its last status, because nothing says that its trouble is over. */

@@ -1,4 +1,3 @@
-import { backupChecks } from "@bulkhead/core/fields";
 import { expect, it, vi } from "vitest";
 import { startBackups } from "./monitor.ts";
 
@@ -11,7 +10,7 @@ it("stops trusting the last result when the owner has not answered for 15 minute
   const backups = startBackups(
     {
       fleetCache: { applied: { plan: { policies: { "db-1": { service: "mscs", mscs } } } } },
-      live: { get: () => ({ inventory: { understands: [backupChecks] } }) },
+      live: { get: () => ({ inventory: {} }) },
       clock: { monotonicMs: () => now, nowMs: () => now },
       feed: { notify() {} },
     } as never,

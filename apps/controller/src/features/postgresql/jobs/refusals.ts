@@ -1,6 +1,5 @@
 /** Why a database job is not started. */
 import { foreignFix } from "@bulkhead/core/doctor";
-import { managedDatabases } from "@bulkhead/core/fields";
 import { createRefusal, defineMessages, type Message, type Refusal, render } from "@bulkhead/core/fleet";
 import { utcSecond } from "@bulkhead/core/format";
 import { fixBy, fixWith, showProblems, type WrittenFix } from "@bulkhead/core/problems";
@@ -98,11 +97,9 @@ export function refusalOf(id: string, what: string, why: Objection): Refusal {
   });
 }
 
-export function checkAgents({ hub, live }: Sources, nodes: readonly string[]): Objection | null {
+export function checkAgents({ hub }: Sources, nodes: readonly string[]): Objection | null {
   const absent = nodes.find((node) => !hub.isOnline(node));
-  if (absent !== undefined) return objection("unreachable", absent);
-  const old = nodes.find((node) => !live.get(node)?.inventory?.understands?.includes(managedDatabases));
-  return old === undefined ? null : objection("old-agent", old);
+  return absent === undefined ? null : objection("unreachable", absent);
 }
 
 /** A job that queued instead would act on a pair that has changed since the admin looked at it. */

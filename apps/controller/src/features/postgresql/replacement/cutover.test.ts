@@ -134,7 +134,7 @@ it.each([
 
 it("asks an agent of 0.6.0 for no comparison, and cuts over without one only if the source is lost", async () => {
   const rig = await open();
-  rig.pair.features = [];
+  rig.pair.agentLevel = 1;
   expect(JSON.stringify(await rig.api.follow(admin, sql))).toContain("too old");
   rig.pair.source = "refused";
   expect(JSON.stringify(await rig.api.cutOver(admin, request))).toContain("too old");

@@ -7,7 +7,6 @@ import {
   type NodeComparison,
   refuseDifferences,
   refuseUnchecked,
-  sourceComparisons,
 } from "@bulkhead/core/mscs";
 import { askDatabase } from "../../nodes/ask-database.ts";
 import { type Database, observe, type Sources } from "../database.ts";
@@ -22,7 +21,7 @@ type Options = Sources & { starter: JobStarter };
 const timeoutMs = 120_000;
 
 function oldAgent({ live }: Sources, { nodes }: Database): string | undefined {
-  return nodes.find((node) => live.get(node)?.inventory?.understands?.includes(sourceComparisons) === false);
+  return nodes.find((node) => live.get(node)?.agentLevel === 1);
 }
 
 function compare(

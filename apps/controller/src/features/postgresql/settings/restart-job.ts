@@ -17,7 +17,6 @@ import {
   type StepStatus,
 } from "../../jobs/job-kind.ts";
 import { jobMessage } from "../../jobs/messages.ts";
-import { isAgentTooOld } from "../../nodes/ask-database.ts";
 import { type Database, deployedDatabases, objectsOf, stateOf } from "../catalog.ts";
 import { say } from "../messages.ts";
 import type { Sources } from "../sources.ts";
@@ -104,8 +103,6 @@ export class RestartJob implements JobKind {
       createRefusal("B-database-job", objectsOf(database), text);
     const other = this.#sources.runner.running(this.name).find(({ row }) => row.subject === id);
     if (other || this.#starting.has(id)) return refusal(render(say("busy", id, other?.row ?? null)));
-    const old = pair.nodes.find(({ node }) => isAgentTooOld(this.#sources, node));
-    if (old) return refusal(render(say("old-agent", id, old.node)));
     const { seen, primary } = stateOf(this.#sources, database);
     if (primary === null)
       return seen && followersOf(seen).length > 0 ? null : refusal(render(say("no-primary", id)));

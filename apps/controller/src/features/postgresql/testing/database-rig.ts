@@ -2,7 +2,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Actor, DatabaseJobsContext } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
-import { backupChecks, exactRestores, managedDatabases } from "@bulkhead/core/fields";
 import type { DatabaseRequest, MscsPolicy, PairCommand } from "@bulkhead/core/mscs";
 import { sampleCommon, sampleGroup, samplePair, samplePairStatus } from "@bulkhead/core/mscs/testing/sample";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
@@ -178,7 +177,6 @@ export class DatabaseRig {
   }
 
   #report(node: string): object {
-    const inventory = { understands: [backupChecks, exactRestores, managedDatabases, ...this.pair.features] };
     const postgres = [
       {
         group: "sql",
@@ -192,7 +190,12 @@ export class DatabaseRig {
       mscs: { ...samplePairStatus(node, this.pair.view()), readiness: { postgres } },
     };
     const online = this.pair.at(node).isUp;
-    return { inventory, online, ...(online && { status, statusAt: this.clock.nowMs(), statusSentAt: null }) };
+    return {
+      inventory: {},
+      agentLevel: this.pair.agentLevel,
+      online,
+      ...(online && { status, statusAt: this.clock.nowMs(), statusSentAt: null }),
+    };
   }
 
   #storage(isAlive: () => boolean): object {

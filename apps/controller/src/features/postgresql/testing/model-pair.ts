@@ -10,7 +10,6 @@ import type {
   SourceFacts,
   TaskState,
 } from "@bulkhead/core/mscs";
-import { sourceComparisons } from "@bulkhead/core/mscs";
 import { sampleView } from "@bulkhead/core/mscs/testing/sample";
 import { replicatedGroup } from "@bulkhead/core/mscs/testing/sample-replicas";
 
@@ -81,7 +80,7 @@ export class ModelPair {
   stanzas: { name: string; lastBackupAt: number }[] = [];
   /** Each node's comparison with the source. Null if it cannot compare. */
   comparison: Comparison | null = { findings: [], settings: {}, clients: null };
-  features = [sourceComparisons];
+  agentLevel = 2;
   readonly #hasSource: boolean;
 
   /** `data` is what both nodes start with. `source` is a copy of the source. */

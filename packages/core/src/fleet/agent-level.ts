@@ -1,0 +1,14 @@
+/**
+ * One integer says what an agent speaks: which fields of a policy it can read, and which commands it answers. An agent refuses a policy with
+ * an unknown field, and disconnects on an unknown command, so the controller compares levels before it sends either.
+ *
+ * Raise the level with each change that an older agent would not understand. Give a new field that `minAgentLevel`, and send a new request
+ * only to a node whose `agentLevel` is high enough. The controller works with the agents of the previous release, so each release
+ * deletes the comparisons that all of those pass.
+ *
+ * 1. Release 0.6.0, whose hello has no level.
+ * 2. Restores that stop at a WAL record, the requests that watch the backup machines, the request `compare`, and the field `leaveBehind`.
+ */
+export const currentAgentLevel = 2;
+
+export const oldestAgentLevel = 1;
