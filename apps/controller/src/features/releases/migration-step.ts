@@ -48,7 +48,7 @@ export async function runMigration(options: Options, job: Job, step: JobStepRow)
     const previous = target.current ?? machineOf(options, node)?.installed?.version ?? target.from;
     await sender.send(async () => {
       const answer = await call.start({ ...request, phase: "migrate", version: target.version, previous });
-      return answer.outcome === "refused" ? answer.message : sender.error;
+      return { error: answer.outcome === "refused" ? answer.message : sender.error };
     });
     return {};
   };
