@@ -1,7 +1,7 @@
 /** A group shown in its owner's cell, with its state, addresses and move target. */
 
 import { type GroupView, type MscsCluster, serviceCondition } from "@bulkhead/api/conditions";
-import { instanceObstacle } from "@bulkhead/core/mscs";
+import { instanceObstacle, renderFinding } from "@bulkhead/core/mscs";
 import { StateIcon, type StateRole } from "@bulkhead/ui/state.tsx";
 import { clsx } from "clsx";
 import { currentMoveTarget } from "../mscs/groups/owner-track.tsx";
@@ -56,7 +56,7 @@ export function ReplicaChip({
   const obstacle = instanceObstacle(cluster.name, group, node);
   return (
     <span
-      title={obstacle?.cause}
+      title={obstacle ? renderFinding(obstacle).message : undefined}
       className="inline-flex items-center gap-2 rounded-md border border-dashed border-back-line px-2.5 py-1.5"
     >
       <StateIcon role={obstacle ? "warn" : "ok"} />

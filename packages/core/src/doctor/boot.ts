@@ -90,7 +90,7 @@ export function unitRisks(member: Member, units: readonly BootUnit[]): Risk[] {
     .filter(({ startsAtBoot }) => startsAtBoot !== true)
     .map((found) => {
       const effect = effectOf(member, found);
-      const severity = effect === "needs-agent" ? "warning" : "serious";
+      const severity = effect === "needs-agent" ? "warn" : "error";
       const text = say("unit-not-enabled", member.node, found, effect);
       return createRisk("unit-not-enabled", { ...member, key: found.unit, severity }, text);
     });
@@ -128,7 +128,7 @@ export function serverRisks(member: Member, servers: readonly ListeningServer[])
 /** No rule names this server, but a reverse proxy may need it. */
 function backendRisk({ node, place }: Member, server: ListeningServer): Risk {
   const text = say("backend-not-enabled", node, server);
-  return createRisk("unit-not-enabled", { place, node, key: server.unit, severity: "warning" }, text);
+  return createRisk("unit-not-enabled", { place, node, key: server.unit, severity: "warn" }, text);
 }
 
 function serverRisk(member: Member, rule: PortRule, server: ListeningServer): Risk | null {
@@ -137,7 +137,7 @@ function serverRisk(member: Member, rule: PortRule, server: ListeningServer): Ri
   if (startsAtBoot === null) return unknownServer(member, rule, server);
   const key = state === "transient" ? program : unit;
   // A port range also covers programs that have nothing to do with the service.
-  const severity = [...singlePortsOf(rule), ...probedPorts(rule)].includes(port) ? "serious" : "warning";
+  const severity = [...singlePortsOf(rule), ...probedPorts(rule)].includes(port) ? "error" : "warn";
   const text = say("server-not-enabled", member.node, server, key);
   return createRisk("unit-not-enabled", { ...member, key, severity }, text);
 }

@@ -101,7 +101,7 @@ function contactRisk({ place, contacts }: ControllerReadiness): Risk | null {
     ? createRisk("no-alert-contact", { place }, say("contacts-failing", first.name, contacts))
     : createRisk(
         "no-alert-contact",
-        { place, severity: "warning" },
+        { place, severity: "warn" },
         say("contact-untested", untested, contacts),
       );
 }
@@ -115,17 +115,17 @@ function backupRisk(
   if (at === 0) return createRisk("no-recent-backup", { place }, say("no-backup"));
   if (now - at <= backupAgeMaxMs)
     return createRisk("backup-on-controller", { place }, say("backup-on-controller", at));
-  return createRisk("no-recent-backup", { place, severity: "warning" }, say("backup-old", at, now));
+  return createRisk("no-recent-backup", { place, severity: "warn" }, say("backup-old", at, now));
 }
 
 function databaseRisk({ place, database }: ControllerReadiness): Risk | null {
   if (database.verifies === "local" || database.verifies === "host") return null;
-  const severity = database.verifies === "nothing" ? "serious" : "warning";
+  const severity = database.verifies === "nothing" ? "error" : "warn";
   return createRisk("database-unverified", { place, severity }, say("database-unverified", database));
 }
 
 function standbyRisk({ place, standbys }: ControllerReadiness): Risk | null {
   if (standbys.length === 0) return createRisk("single-controller", { place }, say("no-standby"));
   if (standbys.some(({ obstacle }) => obstacle === null)) return null;
-  return createRisk("single-controller", { place, severity: "warning" }, say("standbys-unready", standbys));
+  return createRisk("single-controller", { place, severity: "warn" }, say("standbys-unready", standbys));
 }

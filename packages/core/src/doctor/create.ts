@@ -1,13 +1,26 @@
 /** Creates risks with the defaults of their code. */
 import { type Message, render } from "../fleet/index.ts";
-import { type Place, problemCodes, type RiskCode } from "../problems/index.ts";
-import type { Risk } from "./risk.ts";
+import {
+  type FindingText,
+  type Place,
+  problemCodes,
+  type RiskCode,
+  type Severity,
+} from "../problems/index.ts";
+import type { Risk, RiskSeverity } from "./risk.ts";
 
-export const severityOf = { error: "serious", warn: "warning", note: "note" } as const;
+/** The words of the published report. */
+export const riskSeverityOf: Record<Severity, RiskSeverity> = {
+  error: "serious",
+  unknown: "unchecked",
+  warn: "warning",
+  note: "note",
+};
 
-type RiskText = Message<Pick<Risk, "message" | "evidence" | "fix" | "repair">>;
+type RiskText = Message<FindingText & Pick<Risk, "evidence">>;
 
-export interface RiskScope extends Partial<Pick<Risk, "severity" | "service">> {
+export interface RiskScope extends Partial<Pick<Risk, "service">> {
+  severity?: Severity;
   place: Place;
   node?: string | undefined;
   /** Tells apart risks with the same code, service and node. */
@@ -29,7 +42,7 @@ export function createRisk(code: RiskCode, scope: RiskScope, text: RiskText): Ri
     id: riskId(place, code, service, node, key),
     source: "check",
     code,
-    severity: severity ?? (code === "not-checked" ? "unchecked" : severityOf[problemCodes[code].severity]),
+    severity: riskSeverityOf[severity ?? (code === "not-checked" ? "unknown" : problemCodes[code].severity)],
     place,
     service,
     nodes: node === undefined ? [] : [node],

@@ -152,13 +152,13 @@ function conntrackRisks({ node, place, role, policy }: Member, table: ConntrackT
   const afterFailure = hosts > 1 ? Math.round((entries * hosts) / (hosts - 1)) : entries;
   const need = { hosts, afterFailure, isTight: afterFailure >= 0.75 * max };
   if (!need.isTight && evicted === 0) return [];
-  const severity = afterFailure >= 0.9 * max ? "serious" : "warning";
+  const severity = afterFailure >= 0.9 * max ? "error" : "warn";
   return [createRisk("conntrack-filling", { place, node, severity }, say("conntrack", node, table, need))];
 }
 
 function updateRisks({ node, place, role }: Member, updates: AutomaticUpdates | null): Risk[] {
   if (updates === null) return [];
-  const severity = role === "witness" ? "warning" : "serious";
+  const severity = role === "witness" ? "warn" : "error";
   const risk = (key: string, code: "updates-reboot" | "updates-restart"): Risk =>
     createRisk("unattended-upgrades", { place, node, key, severity }, say(code, node, updates));
   return [

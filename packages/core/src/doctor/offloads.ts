@@ -22,7 +22,7 @@ export function forwardingAddress({ node, role, policy }: Member): string | unde
 
 export function mergingRisks({ node, place }: Member, nics: ReportValue<"merging">): Risk[] {
   return nics.map(({ nic, isCertain }) => {
-    const scope = { place, node, key: nic, severity: isCertain ? "serious" : "warning" } as const;
+    const scope = { place, node, key: nic, severity: isCertain ? "error" : "warn" } as const;
     return createRisk("frames-merged", scope, say("frames-merged", node, nic, isCertain));
   });
 }

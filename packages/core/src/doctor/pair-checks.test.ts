@@ -17,9 +17,9 @@ import { rowsOf } from "../mscs/validation/rows.ts";
 import { validationRisks } from "./sources.ts";
 
 const say = defineMessages({
-  "lacks-memory": (node: string) => ({ cause: `${node} lacks memory`, fix: "Add some" }),
+  "lacks-memory": (node: string) => ({ message: `${node} lacks memory`, fix: "Add some" }),
   "enough-memory": () => passed("Both do."),
-  "too-hot": (node: string) => ({ cause: `${node} is too hot`, fix: "Cool it" }),
+  "too-hot": (node: string) => ({ message: `${node} is too hot`, fix: "Cool it" }),
 });
 
 it("one entry in the catalog reaches protection, what-if, validation and the doctor", () => {

@@ -76,7 +76,7 @@ export function fencingRisks(member: Member, tests: readonly FenceTest[], now: n
   const latest = tests.find((test) => test.node === node);
   const doubt = doubtAbout(latest, now);
   if (doubt === null) return [];
-  const severity = doubt.key === "old" || !needsFencing(policy.groups) ? "warning" : "serious";
+  const severity = doubt.key === "old" || !needsFencing(policy.groups) ? "warn" : "error";
   const text = say("fencing-unproven", node, policy, doubt);
   return [createRisk("fencing-unproven", { place, node, key: doubt.key, severity }, text)];
 }
@@ -84,7 +84,7 @@ export function fencingRisks(member: Member, tests: readonly FenceTest[], now: n
 export function failoverRisks({ tier, cluster, name, id, state, proof }: Service, now: number): Risk[] {
   const doubt = doubtAbout(proof, now);
   if (doubt === null || state === "off") return [];
-  const severity = doubt.key === "failed" ? "serious" : "warning";
+  const severity = doubt.key === "failed" ? "error" : "warn";
   const scope = { place: { kind: tier, name: cluster }, service: name, key: doubt.key, severity } as const;
   return [createRisk("failover-unproven", scope, say("failover-unproven", id, cluster, doubt))];
 }

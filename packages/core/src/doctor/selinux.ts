@@ -35,7 +35,7 @@ export function selinuxRisks({ node, place }: Member, found: ReportValue<"selinu
   const denials = found?.denials.filter(({ domain }) => serverDomains.test(domain)) ?? [];
   return [
     ...labels.map(({ path, type }) => {
-      const severity = deniedTypes.includes(type) ? "serious" : "warning";
+      const severity = deniedTypes.includes(type) ? "error" : "warn";
       const text = say("wrong-label", node, path, type);
       return createRisk("selinux-denies", { place, node, key: path, severity }, text);
     }),

@@ -58,5 +58,5 @@ function noOutsideCheck(service: Service, scope: RiskScope): Risk[] {
   const hasNone = state === "unchecked" || state === "off";
   if (!hasNone && uncovered.length === 0) return [];
   const text = say("no-outside-check", service, hasNone ? null : uncovered);
-  return [createRisk("no-outside-check", { ...scope, severity: hasNone ? "warning" : "note" }, text)];
+  return [createRisk("no-outside-check", { ...scope, severity: hasNone ? "warn" : "note" }, text)];
 }

@@ -4,7 +4,7 @@ import { type MscsPolicy, pairChecks, type ValidationTest } from "../mscs/index.
 import { isWallRule } from "../plan/index.ts";
 import { type Place, type Problem, type ProblemCode, problemCodes } from "../problems/index.ts";
 import { digest, findingDigest } from "../released/acceptances.ts";
-import { createRisk, riskId, severityOf } from "./create.ts";
+import { createRisk, riskId, riskSeverityOf } from "./create.ts";
 import type { Risk } from "./risk.ts";
 
 /** Accepting one finding must not hide the next one with the same code. Too short to be taken for a digest of version 0.4. */
@@ -31,12 +31,12 @@ const preventingFailover: readonly ProblemCode[] = [
 /** A maintenance window silences alerts, but makes nothing ready, so it changes no severity. */
 export function problemRisk(problem: Problem): Risk {
   const { code, key, severity, place, subject, nodes, message, evidence, fix, repair, isPlanned } = problem;
-  const usual = code === "protection-unverified" ? "unchecked" : severityOf[severity];
+  const usual = code === "protection-unverified" ? "unknown" : severity;
   return {
     id: riskId(place, code, digest(key)),
     source: "problem",
     code,
-    severity: preventingFailover.includes(code) ? "serious" : usual,
+    severity: riskSeverityOf[preventingFailover.includes(code) ? "error" : usual],
     place,
     service: subject?.kind === "rule" || subject?.kind === "group" ? subject.name : null,
     nodes,
@@ -62,7 +62,7 @@ export function validationRisks(place: Place, tests: readonly ValidationTest[]):
       about,
       source: "validation",
       code: id,
-      severity: isUnchecked ? "unchecked" : result === "fail" ? "serious" : "warning",
+      severity: riskSeverityOf[isUnchecked ? "unknown" : result === "fail" ? "error" : "warn"],
       place,
       service: null,
       nodes: node === null ? [] : [node],
@@ -90,7 +90,7 @@ export function planRisks(place: Place, refusals: readonly Refusal[]): Risk[] {
         about: values,
         source: "plan",
         code: rule,
-        severity: seriousRules.includes(rule) ? "serious" : "warning",
+        severity: riskSeverityOf[seriousRules.includes(rule) ? "error" : "warn"],
         place,
         service: null,
         nodes: objects.filter(({ kind }) => kind === "node").map(({ name }) => name),

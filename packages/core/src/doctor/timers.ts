@@ -86,7 +86,7 @@ export function timerRisks(
     return [createRisk("timers-short", { place, severity: "note" }, say("heartbeat-short", first, machines))];
   }
   if (policy.tokenMs >= pair.tokenMs) return [];
-  const severity = kinds.includes("virtual") ? "serious" : "warning";
+  const severity = kinds.includes("virtual") ? "error" : "warn";
   const text = say("token-short", first, policy, machines);
   return [createRisk("timers-short", { place, key: String(policy.tokenMs), severity }, text)];
 }
@@ -96,6 +96,6 @@ export function pauseRisks(member: Member, pauses: ReportValue<"pauses">): Risk[
   const long = pauses.filter(({ ms }) => ms >= limitMs / 2).sort((a, b) => b.ms - a.ms);
   const [longest] = long;
   if (longest === undefined || member.role === "witness") return [];
-  const severity = member.role === "node" && longest.ms >= limitMs ? "serious" : "warning";
+  const severity = member.role === "node" && longest.ms >= limitMs ? "error" : "warn";
   return [createRisk("machine-paused", { ...member, severity }, say("paused", member, longest.ms, long))];
 }

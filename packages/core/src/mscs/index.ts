@@ -25,7 +25,7 @@ export * from "./backups/versions.ts";
 export * from "./backups/wal.ts";
 export * from "./backups/wal-segment.ts";
 export * from "./checks/catalog.ts";
-export { type Gap, gapText, type NodeReadiness } from "./checks/check.ts";
+export { gapText, type NodeReadiness, type PairFinding, renderFinding } from "./checks/check.ts";
 export * from "./checks/takeover.ts";
 export { withoutWitness } from "./checks/witness.ts";
 export type * from "./commands/command.ts";

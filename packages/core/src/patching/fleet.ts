@@ -9,6 +9,7 @@ import {
   type MscsGroup,
   type MscsPolicy,
   type NodeReadiness,
+  type PairFinding,
   type PairOperation,
   type Protection,
   servingNodes,
@@ -90,7 +91,7 @@ export interface PatchFleet {
 export const defect = defineMessages({
   "rule-fails": (node: string, id: string, detail: string | null) =>
     `${node} does not serve ${id}: ${detail}.`,
-  "setup-gap": (gap: Parameters<typeof gapText>[0]) => `${gapText(gap)}.`,
+  "setup-gap": (gap: PairFinding) => `${gapText(gap)}.`,
   "check-failed": (node: string, error: string) =>
     `${node} cannot check the prerequisites of its groups: ${error}.`,
   "qnetd-stopped": (node: string) => `corosync-qnetd is not running on ${node}.`,
@@ -153,7 +154,7 @@ export function pairNodeState(
   const report = reports.find((each) => each.node === node);
   if (!view || !report) return unknownState;
   const faults = setupGaps({ policy, reports }).filter(
-    (gap) => gap.node === node && gap.level === "fault" && !gap.awaitsUpgrade,
+    (gap) => gap.node === node && gap.severity === "error" && !gap.awaitsUpgrade,
   );
   // A further missing program has the same key, and counts as a new defect.
   const defects = [...groupBy(faults, ({ key, about = "" }) => `${key} ${about}`)].flatMap(([key, gaps]) =>

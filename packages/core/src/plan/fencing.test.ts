@@ -3,6 +3,7 @@
 import { describe, expect, it } from "vitest";
 import { render } from "../fleet/index.ts";
 import { setupGaps } from "../mscs/checks/catalog.ts";
+import { gapText } from "../mscs/checks/check.ts";
 import { fencingChecks } from "../mscs/checks/fencing.ts";
 import { prerequisiteChecks } from "../mscs/checks/prerequisites.ts";
 import type { FenceDevice } from "../mscs/fencing/devices.ts";
@@ -78,17 +79,17 @@ describe("protection", () => {
   const four = ["fence-db-1", "fence-db-2", "fence2-db-1", "fence2-db-2"];
 
   it.each([
-    { fencing: watchdog, view: viewWith(["watchdog"]), levels: [], stuck: [] },
-    { fencing: watchdog, view: viewWith([]), levels: ["fault"], stuck: ["db-1", "db-2"] },
-    { fencing: everything, view: viewWith(four), levels: ["fault"], stuck: [] },
-    { fencing: twoDevices, view: viewWith(four, ["fence-db-1"]), levels: ["warning"], stuck: [] },
+    { fencing: watchdog, view: viewWith(["watchdog"]), severities: [], stuck: [] },
+    { fencing: watchdog, view: viewWith([]), severities: ["error"], stuck: ["db-1", "db-2"] },
+    { fencing: everything, view: viewWith(four), severities: ["error"], stuck: [] },
+    { fencing: twoDevices, view: viewWith(four, ["fence-db-1"]), severities: ["warn"], stuck: [] },
     {
       fencing: twoDevices,
       view: viewWith(four, ["fence-db-1", "fence2-db-1"]),
-      levels: ["fault", "fault"],
+      severities: ["error", "error"],
       stuck: ["db-1"],
     },
-    { fencing: twoDevices, view: viewWith(four.slice(0, 2)), levels: ["fault"], stuck: [] },
+    { fencing: twoDevices, view: viewWith(four.slice(0, 2)), severities: ["error"], stuck: [] },
   ])("needs the watchdog if it is set, and one working device per node: case %#", (each) => {
     const policy = samplePair({ fencing: each.fencing });
     const pair = { policy, view: each.view, reports: [], witnessOnline: true, obstacleOf: () => null };
@@ -96,15 +97,18 @@ describe("protection", () => {
       ...(find?.(pair) ?? []),
       ...(watch?.(pair) ?? []),
     ]);
-    expect(gaps.map(({ level }) => level)).toEqual(each.levels);
+    expect(gaps.map(({ severity }) => severity)).toEqual(each.severities);
     expect(stateOf(policy, each.view).brokenFencing).toEqual(each.stuck);
   });
 
   it("names softdog as a weakness, not as a fault", () => {
     const readiness = { lacks: [], services: [], mentions: [], hasSoftdog: true };
-    expect(
-      setupGaps({ policy: samplePair(), reports: [{ node: "db-1", readiness }] }, prerequisiteChecks),
-    ).toMatchObject([{ level: "warning", cause: expect.stringContaining("softdog") }]);
+    const gaps = setupGaps(
+      { policy: samplePair(), reports: [{ node: "db-1", readiness }] },
+      prerequisiteChecks,
+    );
+    expect(gaps).toMatchObject([{ severity: "warn" }]);
+    expect(gapText(gaps[0]!)).toContain("softdog");
   });
 });
 

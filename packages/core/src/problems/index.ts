@@ -1,5 +1,6 @@
 /** Problems: everything that is wrong now, in one type, and the registry of their codes. */
 
+export * from "../fixes/finding.ts";
 export * from "../fixes/fix.ts";
 export * from "../fixes/fix-action.ts";
 export * from "./create.ts";

@@ -1,5 +1,6 @@
 /** Decides whether one node of a pair runs a group, or could take it over. */
-import { defineMessages, type Message } from "../fleet/index.ts";
+import type { FindingText } from "../fixes/finding.ts";
+import { defineMessages, type Message, render } from "../fleet/index.ts";
 import { takeoverObstacle } from "../mscs/checks/catalog.ts";
 import type { GroupView, NodeView, ResourceView } from "../mscs/live/view.ts";
 import type { NodeHealth } from "./service.ts";
@@ -15,7 +16,7 @@ const say = defineMessages({
   changing: () => "is starting or stopping it",
   banned: () => "is banned from running it",
   "resource-failed": (resource: string) => `cannot run ${resource}`,
-  "not-ready": (cause: string) => `is not ready: ${cause}`,
+  "not-ready": (why: Message<FindingText>) => `is not ready: ${render(why).message}`,
 });
 
 export const notReporting: [NodeHealth, Message] = ["silent", say("silent")];
@@ -43,7 +44,7 @@ export function nodeFinding(
   if (seen.bans?.some(({ node }) => node === name)) return ["off", say("banned")];
   const obstacle = takeoverObstacle(pair, seen, name);
   if (obstacle === null) return ["works", null];
-  return [obstacle.outlook === "stuck" ? "fails" : "pending", say("not-ready", obstacle.cause)];
+  return [obstacle.outlook === "stuck" ? "fails" : "pending", say("not-ready", obstacle.text)];
 }
 
 /** A resource on trial has no clients yet. */

@@ -1,6 +1,12 @@
 /** The primary, replica, lag and readiness of a replicated database, worded from what core has derived. */
 import { type GroupView, groupProtection, type MscsCluster } from "@bulkhead/api/conditions";
-import { type InstanceView, lagText, possibleOwnersOf, takeoverObstacle } from "@bulkhead/core/mscs";
+import {
+  type InstanceView,
+  lagText,
+  possibleOwnersOf,
+  renderFinding,
+  takeoverObstacle,
+} from "@bulkhead/core/mscs";
 import type { StateRole } from "@bulkhead/ui/state.tsx";
 import { groupPolicy } from "./start-order.ts";
 
@@ -68,7 +74,7 @@ function lagOf(instance: InstanceView): string {
 function readinessOf(cluster: MscsCluster, group: GroupView, node: string): Readiness {
   const notReady = (why: string): Readiness => ({ role: "warn", word: "Not ready", why: `${why}.` });
   const obstacle = takeoverObstacle(cluster.name, group, node);
-  if (obstacle) return notReady(`${node} cannot take over: ${obstacle.cause}`);
+  if (obstacle) return notReady(`${node} cannot take over: ${renderFinding(obstacle).message}`);
   const policy = groupPolicy(cluster, group.name);
   if (policy && !possibleOwnersOf(policy, [node]).includes(node))
     return notReady(`The group's possible owners exclude ${node}`);

@@ -2,7 +2,7 @@
 import { render } from "../../fleet/index.ts";
 import type { GroupView } from "../live/view.ts";
 import type { Loss } from "../readiness/postgres-problems.ts";
-import { type Gap, type PairCheck, type PairSetup, renderGap } from "./check.ts";
+import { type PairCheck, type PairFinding, type PairSetup } from "./check.ts";
 import { clusterChecks } from "./cluster.ts";
 import { fencingChecks } from "./fencing.ts";
 import { groupChecks } from "./groups.ts";
@@ -11,7 +11,7 @@ import { networkChecks } from "./network.ts";
 import { prerequisiteChecks } from "./prerequisites.ts";
 import { standbyChecks } from "./standby.ts";
 import { storageChecks } from "./storage.ts";
-import { type FoundObstacle, renderObstacle, type Takeover, type TakeoverObstacle } from "./takeover.ts";
+import { type Takeover, type TakeoverFinding } from "./takeover.ts";
 import { witnessChecks } from "./witness.ts";
 
 export const pairChecks: readonly PairCheck[] = [
@@ -26,8 +26,8 @@ export const pairChecks: readonly PairCheck[] = [
   ...storageChecks,
 ];
 
-export function setupGaps(pair: PairSetup, checks = pairChecks): Gap[] {
-  return checks.flatMap(({ find }) => find?.(pair) ?? []).map(renderGap);
+export function setupGaps(pair: PairSetup, checks = pairChecks): PairFinding[] {
+  return checks.flatMap(({ find }) => find?.(pair) ?? []);
 }
 
 export function takeoverLosses(pair: PairSetup): Loss[] {
@@ -35,12 +35,10 @@ export function takeoverLosses(pair: PairSetup): Loss[] {
   return losses.map(({ group, lostIn, text }) => ({ group, lostIn, message: render(text).message }));
 }
 
-export function findObstacle(takeover: Takeover): FoundObstacle | null {
+export function findObstacle(takeover: Takeover): TakeoverFinding | null {
   return pairChecks.flatMap(({ blocks }) => blocks?.(takeover) ?? [])[0] ?? null;
 }
 
-export const firstObstacle = (takeover: Takeover) => renderObstacle(findObstacle(takeover));
-
-export function takeoverObstacle(pair: string, group: GroupView, node: string): TakeoverObstacle | null {
-  return firstObstacle({ kind: "failover", pair, group, node });
+export function takeoverObstacle(pair: string, group: GroupView, node: string): TakeoverFinding | null {
+  return findObstacle({ kind: "failover", pair, group, node });
 }

@@ -1,6 +1,7 @@
 /** The inputs and results of a pair's check. It returns messages from a catalog in its own file. */
 
-import type { Repair, WrittenFix } from "../../fixes/fix.ts";
+import type { FindingText, Severity } from "../../fixes/finding.ts";
+import type { WrittenFix } from "../../fixes/fix.ts";
 import { type Message, render } from "../../fleet/index.ts";
 import type { ClusterView, GroupView } from "../live/view.ts";
 import type { Readiness } from "../readiness/facts.ts";
@@ -9,15 +10,15 @@ import type { MscsPolicy } from "../types.ts";
 import type { Inspection } from "../validation/facts.ts";
 import type { Row } from "../validation/rows.ts";
 import type { Scenario } from "../what-if/reasons.ts";
-import type { FoundObstacle, Takeover } from "./takeover.ts";
+import type { Takeover, TakeoverFinding } from "./takeover.ts";
 
 export interface PairCheck {
   /** Judges how the pair is set up. The gaps reach protection, problems, moves, what-if, patch runs and the rows of `test`. */
-  find?(pair: PairSetup): FoundGap[];
+  find?(pair: PairSetup): PairFinding[];
   /** Judges the running pair. The gaps reach protection and problems. */
-  watch?(pair: LivePair): FoundGap[];
+  watch?(pair: LivePair): PairFinding[];
   /** Why a node cannot serve a group now. It refuses moves and drains, and reaches protection, problems and the service's state. */
-  blocks?(takeover: Takeover): FoundObstacle | null;
+  blocks?(takeover: Takeover): TakeoverFinding | null;
   /** The rows of a validation, which the doctor also reads. A gap from `find` overrides the row of its node or group. */
   test?(inspection: Inspection): Row[];
   /** What-if's warnings, if they depend on the event. They replace those from `find`. */
@@ -50,25 +51,23 @@ export interface LivePair extends PairSetup {
   /** The nodes whose last fence test failed. */
   failedTests?: readonly { node: string; failure: string }[];
   /** The first result of the catalog's `blocks`. */
-  obstacleOf(group: GroupView, node: string): FoundObstacle | null;
+  obstacleOf(group: GroupView, node: string): TakeoverFinding | null;
 }
 
-interface GapText {
-  /** Like `fix`, one or more sentences without the final period. */
-  cause: string;
+/** `message` and `fix` have no final period. */
+interface PairText extends Pick<FindingText, "message" | "repair"> {
   fix?: string | undefined;
-  repair?: Repair | undefined;
-  /** A shorter `cause`, for a row of a validation that already names the node and the effect. */
+  /** A shorter `message`, for a row of a validation that already names the node and the effect. */
   found?: string;
 }
 
 /** A reason why a pair may not survive a failure. */
-export interface FoundGap {
-  level: "fault" | "unknown" | "warning";
+export interface PairFinding {
+  severity: Exclude<Severity, "note">;
   /** Identifies the gap in incidents, regardless of its wording. */
   key: string;
-  /** A string is a `cause` without a fix. */
-  text: Message<GapText | string>;
+  /** A string is a `message` without a fix. */
+  text: Message<PairText | string>;
   /** The node that is not ready, and for which group. */
   node?: string;
   group?: string | undefined;
@@ -78,7 +77,7 @@ export interface FoundGap {
   prevents?: "start" | "fencing";
   /** The values that tell it from the other gaps of that row. */
   about?: string;
-  /** Its result in a validation. By default, only a fault fails. */
+  /** Its result in a validation. By default, only an error fails. */
   result?: "fail" | "warning";
   /** It results from a state that is already reported, such as a pause or lost quorum, so it needs no separate alert. */
   isConsequence?: true;
@@ -88,34 +87,45 @@ export interface FoundGap {
   /** The node or witness whose absence is the gap. The pair has then lost redundancy, but is built correctly. */
   missing?: string;
   /** Present if the node is up, but its replica, its instance or its path to the gateways is not ready. */
-  outlook?: FoundObstacle["outlook"];
+  outlook?: TakeoverFinding["outlook"];
 }
 
-export type Gap = Omit<FoundGap, "text"> & GapText;
+/** A finding about one node's prerequisites. It is only a warning if the nodes differ but a start may still succeed. */
+export interface NodeFinding extends Pick<PairFinding, "severity" | "about" | "awaitsUpgrade"> {
+  node: string;
+  /** Null if it concerns fencing. */
+  group: string | null;
+  /** `effect` is the consequence, if it is not a failure to start or fence. */
+  text: Message<FindingText & { effect?: string }>;
+}
 
 export interface Suggestion {
   code: "waits-for-fencing" | "slow-fence-fallback";
   service: string | null;
-  text: Message<{ message: string; evidence: string[]; fix: string }>;
+  text: Message<FindingText & { evidence: string[] }>;
 }
 
-type CreateGap = (key: string, text: FoundGap["text"]) => FoundGap;
+type CreateFinding = (key: string, text: PairFinding["text"]) => PairFinding;
 
-export const fault: CreateGap = (key, text) => ({ level: "fault", key, text });
-export const unknown: CreateGap = (key, text) => ({ level: "unknown", key, text });
-export const warning: CreateGap = (key, text) => ({ level: "warning", key, text });
-export const consequence = (gap: FoundGap): FoundGap => ({ ...gap, isConsequence: true });
+export const fault: CreateFinding = (key, text) => ({ severity: "error", key, text });
+export const unknown: CreateFinding = (key, text) => ({ severity: "unknown", key, text });
+export const warning: CreateFinding = (key, text) => ({ severity: "warn", key, text });
+export const consequence = (gap: PairFinding): PairFinding => ({ ...gap, isConsequence: true });
 
-export function renderGap({ text, ...gap }: FoundGap): Gap {
+export function renderFinding({ text }: Pick<PairFinding, "text">): PairText {
   const rendered = render(text);
-  return { ...gap, ...(typeof rendered === "string" ? { cause: rendered } : rendered) };
+  return typeof rendered === "string" ? { message: rendered } : rendered;
 }
 
 export const gapFix = ({ fix, repair }: WrittenFix) => ({ fix: fix.replace(/\.$/, ""), repair });
 
-export const gapText = ({ cause, fix }: Gap): string => (fix === undefined ? cause : `${cause}. ${fix}`);
+/** The message and its fix, without the final period. */
+export function gapText(gap: Pick<PairFinding, "text">): string {
+  const { message, fix } = renderFinding(gap);
+  return fix === undefined ? message : `${message}. ${fix}`;
+}
 
 /** For a `watch` that needs Pacemaker's state. */
-export function withView(watch: (view: ClusterView, pair: LivePair) => FoundGap[]) {
-  return (pair: LivePair): FoundGap[] => (pair.view?.engineBlind === null ? watch(pair.view, pair) : []);
+export function withView(watch: (view: ClusterView, pair: LivePair) => PairFinding[]) {
+  return (pair: LivePair): PairFinding[] => (pair.view?.engineBlind === null ? watch(pair.view, pair) : []);
 }

@@ -8,7 +8,7 @@ import type { NodeFacts } from "../validation/node-facts.ts";
 import { failed, notApplicable, type Outcome, passed } from "../validation/outcomes.ts";
 import { perNode, type Row, rowsOf } from "../validation/rows.ts";
 import type { Scenario } from "../what-if/reasons.ts";
-import { consequence, type FoundGap, fault, type LivePair, type PairCheck, unknown } from "./check.ts";
+import { consequence, fault, type LivePair, type PairCheck, type PairFinding, unknown } from "./check.ts";
 
 const row = rowsOf("configuration");
 
@@ -60,7 +60,7 @@ const say = defineMessages({
     ),
 });
 
-function quorumGaps({ view }: LivePair): FoundGap[] {
+function quorumGaps({ view }: LivePair): PairFinding[] {
   if (view === null) return [unknown("view", say("no-report"))];
   if (view.engineBlind !== null) return [unknown("view", say("pacemaker-silent"))];
   return [

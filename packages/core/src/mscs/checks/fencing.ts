@@ -20,13 +20,13 @@ import { failed, notApplicable, type Outcome, passed, skipped } from "../validat
 import { perNode, rowsOf } from "../validation/rows.ts";
 import type { Scenario } from "../what-if/reasons.ts";
 import {
-  type FoundGap,
   fault,
   gapFix,
   gapText,
   type LivePair,
   type PairCheck,
-  renderGap,
+  type PairFinding,
+  renderFinding,
   type Suggestion,
   unknown,
   warning,
@@ -63,24 +63,24 @@ const miswiredText = ({ target }: FencingFact): string =>
 
 const say = defineMessages({
   "no-fencing": () => ({
-    cause: "There is no fencing: if the nodes lose contact with each other, both may run the same group",
+    message: "There is no fencing: if the nodes lose contact with each other, both may run the same group",
     fix: "Set up fencing for the pair",
   }),
   "no-fencing-for": (groups: string[], canSkip: boolean) => ({
-    cause: `There is no fencing for ${formatList(groups)}, which may run on both nodes if they lose contact. The other groups need no fencing`,
+    message: `There is no fencing for ${formatList(groups)}, which may run on both nodes if they lose contact. The other groups need no fencing`,
     fix: `Set up fencing for the pair${canSkip ? `, or set waitForFencing: false for ${formatList(groups)} if no data there must survive` : ""}`,
   }),
-  "only-for": (gap: FoundGap, groups: string[]) => {
-    const { cause, fix, repair } = renderGap(gap);
-    return { cause: `${cause}. This affects only ${formatList(groups)}`, fix, repair };
+  "only-for": (gap: PairFinding, groups: string[]) => {
+    const { message, fix, repair } = renderFinding(gap);
+    return { message: `${message}. This affects only ${formatList(groups)}`, fix, repair };
   },
   "needs-unfencing": (agent: string) => ({
-    cause: `Fencing cannot isolate a node: ${unfencingText(agent)}`,
+    message: `Fencing cannot isolate a node: ${unfencingText(agent)}`,
     fix: powerFencingFix,
   }),
-  disabled: () => ({ cause: "Fencing is disabled in Pacemaker (stonith-enabled)", fix: revertFix }),
+  disabled: () => ({ message: "Fencing is disabled in Pacemaker (stonith-enabled)", fix: revertFix }),
   "device-missing": () => ({
-    cause: "A node cannot be fenced: Pacemaker has no fence device for it",
+    message: "A node cannot be fenced: Pacemaker has no fence device for it",
     fix: revertFix,
   }),
   "watchdog-inactive": (engine: MscsPolicy["engine"]) =>
@@ -90,13 +90,13 @@ const say = defineMessages({
   "device-unverified": (device: string, why: string | null) =>
     `Fence device ${device} is not verified: ${why ?? "it has not been checked yet"}`,
   "device-broken": (device: string, why: string | null) => ({
-    cause: `Fence device ${device} is not working: ${why ?? "its check failed"}`,
+    message: `Fence device ${device} is not working: ${why ?? "its check failed"}`,
     fix: "Repair it; if the problem is still shown a minute later, clear the pair's failures",
   }),
-  "has-substitute": (gap: FoundGap, substitute: string) =>
-    `${gapText(renderGap(gap))}. Until then, its node is fenced by ${substitute}`,
+  "has-substitute": (gap: PairFinding, substitute: string) =>
+    `${gapText(gap)}. Until then, its node is fenced by ${substitute}`,
   "test-failed": (node: string, failure: string) => ({
-    cause: `The last fence test of ${node} failed. ${failure}`.replace(/\.$/, ""),
+    message: `The last fence test of ${node} failed. ${failure}`.replace(/\.$/, ""),
     ...gapFix(fixWith`Repair its fencing, then ${{ kind: "drill", target: node }}.`),
   }),
 
@@ -151,23 +151,23 @@ const say = defineMessages({
 });
 
 /** If no group waits for fencing, the pair needs none, and a broken device only fails to reset a lost node. */
-function weighed(policy: MscsPolicy, gaps: FoundGap[]): FoundGap[] {
+function weighed(policy: MscsPolicy, gaps: PairFinding[]): PairFinding[] {
   const { groups, fencing } = policy;
-  if (!needsFencing(groups)) return fencing === null ? [] : gaps.map((gap) => ({ ...gap, level: "warning" }));
+  if (!needsFencing(groups)) return fencing === null ? [] : gaps.map((gap) => ({ ...gap, severity: "warn" }));
   return gaps.map((gap) => scoped(policy, gap));
 }
 
 /** Limits a gap in fencing to the groups that rely on fencing. Without any fencing, Pacemaker lets no group wait for another's. */
-function scoped({ groups, fencing, witness }: MscsPolicy, gap: FoundGap): FoundGap {
+function scoped({ groups, fencing, witness }: MscsPolicy, gap: PairFinding): PairFinding {
   const waiting = groups.filter(waitsForFencing);
   const only = fencing === null ? waiting.map(({ name }) => name) : groupsBehindFencing(groups);
-  if (only.length === groups.length || gap.level === "warning") return gap;
+  if (only.length === groups.length || gap.severity === "warn") return gap;
   if (fencing !== null) return { ...gap, only, text: say("only-for", gap, only) };
   const canSkip = witness !== null && waiting.every((group) => groupObstacles(group, []).length === 0);
   return { ...gap, only, text: say("no-fencing-for", only, canSkip) };
 }
 
-function unusableFencing(policy: MscsPolicy): FoundGap[] {
+function unusableFencing(policy: MscsPolicy): PairFinding[] {
   if (policy.fencing === null)
     return [{ ...fault(gapKeys.noFencing, say("no-fencing")), result: splitBrainResult(policy) }];
   const { agent } = fenceDevicesOf(policy.fencing).find((device) => needsUnfencing(device.agent)) ?? {};
@@ -175,7 +175,7 @@ function unusableFencing(policy: MscsPolicy): FoundGap[] {
   return [{ ...fault("unfencing", say("needs-unfencing", agent)), result: "fail" }];
 }
 
-function brokenFencing(policy: MscsPolicy, view: ClusterView): FoundGap[] {
+function brokenFencing(policy: MscsPolicy, view: ClusterView): PairFinding[] {
   const { fencing, engine, nodes } = policy;
   if (fencing === null || unusableFencing(policy).length > 0) return [];
   if (!view.fencingEnabled) return [fault(gapKeys.fencingDisabled, say("disabled"))];
@@ -196,7 +196,7 @@ function substituteFor({ fencing, nodes }: MscsPolicy, view: ClusterView, { devi
   return order?.find((id) => view.fencing.some((other) => other.device === id && other.working === true));
 }
 
-function deviceGaps({ device, working, why }: DeviceView, substitute: string | undefined): FoundGap[] {
+function deviceGaps({ device, working, why }: DeviceView, substitute: string | undefined): PairFinding[] {
   if (working === true) return [];
   const gap =
     working === null
@@ -205,12 +205,12 @@ function deviceGaps({ device, working, why }: DeviceView, substitute: string | u
   return [substitute ? warning(gap.key, say("has-substitute", gap, substitute)) : gap];
 }
 
-function failedFenceTests({ policy, failedTests = [] }: LivePair): FoundGap[] {
+function failedFenceTests({ policy, failedTests = [] }: LivePair): PairFinding[] {
   return failedTests.map(({ node, failure }) =>
     scoped(policy, {
       key: `fence-test ${node}`,
       text: say("test-failed", node, failure),
-      ...(needsFencing(policy.groups) ? { level: "fault", isFailedTest: true } : { level: "warning" }),
+      ...(needsFencing(policy.groups) ? { severity: "error", isFailedTest: true } : { severity: "warn" }),
     }),
   );
 }

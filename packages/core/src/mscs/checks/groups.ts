@@ -7,7 +7,7 @@ import type { MscsGroup, MscsPolicy } from "../types.ts";
 import { nodesOf } from "../validation/facts.ts";
 import { passed, warned } from "../validation/outcomes.ts";
 import { passedWith, type Row, rowsOf } from "../validation/rows.ts";
-import { type FoundGap, fault, type PairCheck, type PairSetup, warning, withView } from "./check.ts";
+import { fault, type PairCheck, type PairFinding, type PairSetup, warning, withView } from "./check.ts";
 
 const row = rowsOf("configuration");
 
@@ -27,7 +27,7 @@ export const groupChecks: readonly PairCheck[] = [
 
 const say = defineMessages({
   "few-owners": (id: string, only: string | undefined) => ({
-    cause: `${id} cannot fail over: possibleOwners allows ${only ? `only ${only}` : "no node"}`,
+    message: `${id} cannot fail over: possibleOwners allows ${only ? `only ${only}` : "no node"}`,
     fix: "Allow both nodes there",
   }),
   "manual-failover": (id: string, resource: string) =>
@@ -47,8 +47,8 @@ const say = defineMessages({
     warned("There is nothing to fail over.", "Add a group with resources to the fleet file."),
 });
 
-function perGroup(find: (group: MscsGroup, policy: MscsPolicy) => FoundGap[]) {
-  return ({ policy }: PairSetup): FoundGap[] =>
+function perGroup(find: (group: MscsGroup, policy: MscsPolicy) => PairFinding[]) {
+  return ({ policy }: PairSetup): PairFinding[] =>
     policy.groups.flatMap((group) => find(group, policy).map((gap) => ({ ...gap, group: group.name })));
 }
 
@@ -59,21 +59,21 @@ export function failoverGroups(policy: MscsPolicy): MscsGroup[] {
   );
 }
 
-function fewOwners(group: MscsGroup, policy: MscsPolicy): FoundGap[] {
+function fewOwners(group: MscsGroup, policy: MscsPolicy): PairFinding[] {
   const [only, second] = possibleOwnersOf(group, nodesOf(policy));
   if (second !== undefined) return [];
   const cause = say("few-owners", serviceId(policy.cluster, group.name), only);
   return [{ ...warning("owners", cause), result: only ? "warning" : "fail" }];
 }
 
-function manualFailover(group: MscsGroup, policy: MscsPolicy): FoundGap[] {
+function manualFailover(group: MscsGroup, policy: MscsPolicy): PairFinding[] {
   const manual = group.resources.find((item) => item.type === "replicatedPostgresql" && !item.synchronous);
   if (manual === undefined || fewOwners(group, policy).length > 0) return [];
   const cause = say("manual-failover", serviceId(policy.cluster, group.name), manual.name);
   return [fault(`asynchronous ${group.name}`, cause)];
 }
 
-function acceptedOutages({ name, resources, apartFrom = [] }: MscsGroup, policy: MscsPolicy): FoundGap[] {
+function acceptedOutages({ name, resources, apartFrom = [] }: MscsGroup, policy: MscsPolicy): PairFinding[] {
   const strict = resources
     .filter((item) => item.type === "replicatedPostgresql" && item.strict)
     .map((item) => warning("strict", say("strict", name, item.name)));
@@ -81,7 +81,7 @@ function acceptedOutages({ name, resources, apartFrom = [] }: MscsGroup, policy:
   return [...strict, warning("apart", say("apart", serviceId(policy.cluster, name), apartFrom))];
 }
 
-function asynchronousReplicas(view: ClusterView, { policy }: PairSetup): FoundGap[] {
+function asynchronousReplicas(view: ClusterView, { policy }: PairSetup): PairFinding[] {
   return failoverGroups(policy).flatMap(({ name: group }) =>
     (view.groups.find(({ name }) => name === group)?.resources ?? [])
       .filter(({ instances }) => instances?.some(({ replication }) => replication === "asynchronous"))

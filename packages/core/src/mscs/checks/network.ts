@@ -15,7 +15,7 @@ import { failed, notApplicable, type Outcome, passed, skipped, warned } from "..
 import { passedWith, perNode, type Row, rowsOf, sameOnBoth } from "../validation/rows.ts";
 import type { Scenario } from "../what-if/reasons.ts";
 import { linksLeft } from "../what-if/votes.ts";
-import { type FoundGap, type LivePair, type PairCheck, warning } from "./check.ts";
+import { type LivePair, type PairCheck, type PairFinding, warning } from "./check.ts";
 
 const row = rowsOf("network");
 
@@ -69,11 +69,11 @@ const responseText = ({ address, roundTripMs }: PeerFact): string =>
 
 const say = defineMessages({
   "single-link": () => ({
-    cause: "Only one network carries heartbeats: its cable or switch is a single point of failure",
+    message: "Only one network carries heartbeats: its cable or switch is a single point of failure",
     fix: "Add a second one",
   }),
   "link-broken": (network: string, state: string) => ({
-    cause: `Network ${network} is ${state}: only one other network carries heartbeats`,
+    message: `Network ${network} is ${state}: only one other network carries heartbeats`,
     fix: "Repair it",
   }),
 
@@ -182,7 +182,7 @@ const say = defineMessages({
     ),
 });
 
-function brokenLinks({ policy, view }: LivePair): FoundGap[] {
+function brokenLinks({ policy, view }: LivePair): PairFinding[] {
   const links = linksLeft(policy, []);
   if (view === null || links.length < 2) return [];
   return view.networks

@@ -3,7 +3,7 @@
 import { defineMessages, render, shellWord } from "../../fleet/index.ts";
 import type { ClusterView } from "../live/view.ts";
 import { possibleOwnersOf } from "../pacemaker/compile-group.ts";
-import type { Obstacle, ServiceFact } from "../readiness/facts.ts";
+import type { ServiceFact } from "../readiness/facts.ts";
 import { postgresObstacles } from "../readiness/postgres-differences.ts";
 import { postgresLosses } from "../readiness/postgres-problems.ts";
 import { type Reports, uncomparedServers } from "../readiness/postgres-servers.ts";
@@ -11,7 +11,14 @@ import type { MscsGroup } from "../types.ts";
 import { nodesOf, onNodes } from "../validation/facts.ts";
 import { notApplicable, passed } from "../validation/outcomes.ts";
 import { perNode, rowsOf } from "../validation/rows.ts";
-import { type FoundGap, type PairCheck, type PairSetup, unknown, withView } from "./check.ts";
+import {
+  type NodeFinding,
+  type PairCheck,
+  type PairFinding,
+  type PairSetup,
+  unknown,
+  withView,
+} from "./check.ts";
 
 type NodeService = ServiceFact & { node: string };
 type DataDirectory = NonNullable<ServiceFact["data"]>;
@@ -44,59 +51,65 @@ const say = defineMessages({
     `${node} cannot check the prerequisites of its groups: ${error}`,
   "not-compared": (group: string, resource: string) =>
     `The nodes' settings for ${group}/${resource} have not been compared yet`,
-  obstacle: ({ node, group, isCertain, why }: Obstacle) => {
-    const { effect, text, ...fix } = render(why);
-    const failure = `${isCertain ? "cannot" : "may fail to"} ${group === null ? "fence its peer" : `start ${group}`}`;
-    return { cause: `${node} ${effect ?? failure}: ${text}`, found: text, ...fix };
+  obstacle: ({ node, group, severity, text }: NodeFinding) => {
+    const { effect, message, ...fix } = render(text);
+    const failure = `${severity === "error" ? "cannot" : "may fail to"} ${group === null ? "fence its peer" : `start ${group}`}`;
+    return { message: `${node} ${effect ?? failure}: ${message}`, found: message, ...fix };
   },
 
-  reported: (text: string, fix: string) => ({ text, fix }),
+  reported: (message: string, fix: string) => ({ message, fix }),
   "path-hidden": ({ group, resource, path }: { group: string; resource: string; path: string }) => ({
     effect: `cannot check the settings of ${group}/${resource}`,
-    text: `The agent's sandbox hides ${path}`,
+    message: `The agent's sandbox hides ${path}`,
     fix: "Compare the nodes yourself, or use a directory under /srv or /var/lib",
   }),
   "no-nft": (fix: string) => ({
     effect: "refuses new connections while a group moves",
-    text: "Holding connections needs nft, which is not installed on this node",
+    message: "Holding connections needs nft, which is not installed on this node",
     fix,
   }),
   softdog: () => ({
     effect: "has weaker fencing",
-    text: "Its watchdog is softdog, which runs in the kernel and may not fire if the kernel hangs",
+    message: "Its watchdog is softdog, which runs in the kernel and may not fire if the kernel hangs",
     fix: "Use a hardware watchdog, or one that the hypervisor emulates",
   }),
   "user-not-owner": (service: NodeService, data: DataDirectory) => ({
-    text: ownerText(service, data),
+    message: ownerText(service, data),
     fix: `${whileStopped(service)} usermod -u ${shellWord(data.uid)} ${shellWord(service.user)}, then chown its local files`,
   }),
   "wrong-owner": (service: NodeService, data: DataDirectory, holder: string) => ({
-    text: ownerText(service, data),
+    message: ownerText(service, data),
     fix: `On ${holder}: chown -R ${shellWord(service.user)}: ${shellWord(data.path)}`,
   }),
   "uids-differ": (service: NodeService, model: NodeService) => ({
-    text: `User ${service.user} has UID ${service.uid} on ${service.node} and UID ${model.uid} on ${model.node}`,
+    message: `User ${service.user} has UID ${service.uid} on ${service.node} and UID ${model.uid} on ${model.node}`,
     fix: `${whileStopped(service)} usermod -u ${shellWord(model.uid)} ${shellWord(service.user)}, then chown its local files`,
   }),
   "gids-differ": (service: NodeService, model: NodeService) => ({
-    text: `User ${service.user} has GID ${service.gid} on ${service.node} and GID ${model.gid} on ${model.node}`,
+    message: `User ${service.user} has GID ${service.gid} on ${service.node} and GID ${model.gid} on ${model.node}`,
     fix: `${whileStopped(service)} groupmod -g ${shellWord(model.gid)} $(id -gn ${service.user}), then chgrp its local files`,
   }),
   "versions-differ": ({ node, version }: NodeService, model: NodeService, wanted: string) => {
     const other = model.data?.version ? `${model.data.path} was created by` : `${model.node} has`;
-    const text = `It has PostgreSQL ${version}, but ${other} version ${wanted}`;
-    return { text, fix: `Install PostgreSQL ${wanted} on ${node}` };
+    const message = `It has PostgreSQL ${version}, but ${other} version ${wanted}`;
+    return { message, fix: `Install PostgreSQL ${wanted} on ${node}` };
   },
   "path-missing": (resource: string, path: string, nodes: { holder: string; node: string }) => ({
-    text: `Resource ${resource} uses ${path}, which exists only on ${nodes.holder}`,
+    message: `Resource ${resource} uses ${path}, which exists only on ${nodes.holder}`,
     fix: `Copy it to ${nodes.node}`,
   }),
 });
 
-function obstacleGaps({ policy, reports }: PairSetup): FoundGap[] {
+function obstacleGaps({ policy, reports }: PairSetup): PairFinding[] {
   const lacks = onNodes(reports, ({ readiness }) => readiness?.lacks);
-  const blocking: Obstacle[] = [
-    ...lacks.map(({ text, fix, ...lack }) => ({ ...lack, isCertain: true, why: say("reported", text, fix) })),
+  const blocking: NodeFinding[] = [
+    ...lacks.map(
+      ({ text, fix, ...lack }): NodeFinding => ({
+        ...lack,
+        severity: "error",
+        text: say("reported", text, fix),
+      }),
+    ),
     ...policy.groups.flatMap((group) => serviceObstacles(group, reports)),
     ...pathObstacles(reports),
   ];
@@ -106,22 +119,22 @@ function obstacleGaps({ policy, reports }: PairSetup): FoundGap[] {
     .map((obstacle) => gapOf(obstacle, blocking.includes(obstacle)));
 }
 
-function gapOf(obstacle: Obstacle, isBlocking: boolean): FoundGap {
-  const { node, group, isCertain, about, awaitsUpgrade } = obstacle;
+function gapOf(obstacle: NodeFinding, isBlocking: boolean): PairFinding {
+  const { node, group, severity, about, awaitsUpgrade } = obstacle;
   return {
-    level: isCertain ? "fault" : "warning",
+    severity,
     key: `obstacle ${node} ${group ?? ""}`,
     text: say("obstacle", obstacle),
     node,
     group: group ?? undefined,
     about: `${group} ${about ?? "missing"}`,
     ...(awaitsUpgrade && { awaitsUpgrade }),
-    ...(isCertain && isBlocking && { prevents: group === null ? "fencing" : "start" }),
+    ...(severity === "error" && isBlocking && { prevents: group === null ? "fencing" : "start" }),
   };
 }
 
 /** Only the node itself knows whether it can reach the witness and start the groups. */
-function missingReports({ policy, reports }: PairSetup): FoundGap[] {
+function missingReports({ policy, reports }: PairSetup): PairFinding[] {
   return onNodes(policy.nodes, ({ node }) => {
     const report = reports.find((each) => each.node === node);
     if (!report) return unknown(`report ${node}`, say("not-reporting", node));
@@ -130,7 +143,7 @@ function missingReports({ policy, reports }: PairSetup): FoundGap[] {
   });
 }
 
-function missingComparisons(view: ClusterView, { policy, reports }: PairSetup): FoundGap[] {
+function missingComparisons(view: ClusterView, { policy, reports }: PairSetup): PairFinding[] {
   return uncomparedServers(policy, reports).flatMap(({ group: { name: group }, resource: { name } }) => {
     const seen = view.groups
       .find((item) => item.name === group)
@@ -141,21 +154,21 @@ function missingComparisons(view: ClusterView, { policy, reports }: PairSetup): 
 }
 
 /** These keep no node from starting a group or fencing its peer. */
-function weaknesses(reports: Reports): Obstacle[] {
+function weaknesses(reports: Reports): NodeFinding[] {
   const hidden = onNodes(reports, ({ readiness }) => readiness?.hiddenPostgres);
   const nodes = onNodes(reports, ({ readiness }) => readiness);
   return [
-    ...hidden.map((item) => ({ node: item.node, group: item.group, why: say("path-hidden", item) })),
+    ...hidden.map((item) => ({ node: item.node, group: item.group, text: say("path-hidden", item) })),
     ...nodes.flatMap(({ node, nftFix }) =>
-      nftFix === undefined ? [] : { node, about: "nft", why: say("no-nft", nftFix) },
+      nftFix === undefined ? [] : { node, about: "nft", text: say("no-nft", nftFix) },
     ),
     ...nodes.flatMap(({ node, hasSoftdog }) =>
-      hasSoftdog ? { node, about: "softdog", why: say("softdog") } : [],
+      hasSoftdog ? { node, about: "softdog", text: say("softdog") } : [],
     ),
-  ].map((found) => ({ group: null, isCertain: false, ...found }));
+  ].map((found) => ({ group: null, severity: "warn", ...found }));
 }
 
-function serviceObstacles(group: MscsGroup, reports: Reports): Obstacle[] {
+function serviceObstacles(group: MscsGroup, reports: Reports): NodeFinding[] {
   const all = onNodes(reports, ({ readiness }) => readiness?.services);
   return group.resources.flatMap(({ name, type }) => {
     const services = all.filter((service) => service.group === group.name && service.resource === name);
@@ -170,35 +183,40 @@ function serviceObstacles(group: MscsGroup, reports: Reports): Obstacle[] {
 }
 
 /** File ownership on a shared disk is stored as numeric IDs, so they must match on both nodes. */
-function userObstacles(service: NodeService, model: NodeService, type: string): Obstacle[] {
+function userObstacles(service: NodeService, model: NodeService, type: string): NodeFinding[] {
   const { node, group, user, uid, gid } = service;
   const { data } = model;
   const about = [user, uid, gid, model.uid, model.gid].join();
-  const found = (isCertain: boolean, why: Obstacle["why"]) => [{ node, group, isCertain, why, about }];
+  const found = (severity: NodeFinding["severity"], text: NodeFinding["text"]) => [
+    { node, group, severity, text, about },
+  ];
   // PostgreSQL must own its data directory. Other programs may work with group permissions alone.
   if (data !== null && data.uid !== uid) {
-    if (data.uid === model.uid) return found(true, say("user-not-owner", service, data));
-    if (type === "postgresql") return found(true, say("wrong-owner", service, data, model.node));
+    if (data.uid === model.uid) return found("error", say("user-not-owner", service, data));
+    if (type === "postgresql") return found("error", say("wrong-owner", service, data, model.node));
   }
   if (data?.uid !== uid && uid !== model.uid)
-    return found(type === "postgresql" || type === "messageQueue", say("uids-differ", service, model));
-  return gid === model.gid ? [] : found(false, say("gids-differ", service, model));
+    return found(
+      type === "postgresql" || type === "messageQueue" ? "error" : "warn",
+      say("uids-differ", service, model),
+    );
+  return gid === model.gid ? [] : found("warn", say("gids-differ", service, model));
 }
 
-function versionObstacles(service: NodeService, model: NodeService): Obstacle[] {
+function versionObstacles(service: NodeService, model: NodeService): NodeFinding[] {
   const { node, group, version } = service;
   const wanted = model.data?.version ?? model.version;
   if (version === null || wanted === null || version === wanted) return [];
-  const why = say("versions-differ", service, model, wanted);
-  return [{ node, group, isCertain: true, why, about: version }];
+  const text = say("versions-differ", service, model, wanted);
+  return [{ node, group, severity: "error", text, about: version }];
 }
 
-function pathObstacles(reports: Reports): Obstacle[] {
+function pathObstacles(reports: Reports): NodeFinding[] {
   const all = onNodes(reports, ({ readiness }) => readiness?.mentions);
   return all.flatMap(({ node, group, resource, path, isPresent }) => {
     const holder = all.find((other) => other.path === path && other.isPresent)?.node;
     if (isPresent || holder === undefined) return [];
-    const why = say("path-missing", resource, path, { holder, node });
-    return [{ node, group, isCertain: false, why, about: path }];
+    const text = say("path-missing", resource, path, { holder, node });
+    return [{ node, group, severity: "warn", text, about: path }];
   });
 }

@@ -14,16 +14,16 @@ import { stateOf } from "../what-if/state.ts";
 import { membershipAfter } from "../what-if/votes.ts";
 import {
   consequence,
-  type FoundGap,
   fault,
   gapFix,
   type LivePair,
   type PairCheck,
+  type PairFinding,
   unknown,
   withView,
 } from "./check.ts";
 import { failoverGroups } from "./groups.ts";
-import { type FoundObstacle, gatewayObstacle, reachesGateway, worstInstance } from "./takeover.ts";
+import { gatewayObstacle, instanceObstacle, reachesGateway, type TakeoverFinding } from "./takeover.ts";
 
 export const standbyChecks: readonly PairCheck[] = [
   {
@@ -33,7 +33,7 @@ export const standbyChecks: readonly PairCheck[] = [
   { watch: withView(failoverGaps) },
   {
     blocks: ({ pair, group, needed = [], node }) =>
-      [group, ...needed].flatMap((each) => worstInstance(pair, each, node) ?? [])[0] ?? null,
+      [group, ...needed].flatMap((each) => instanceObstacle(pair, each, node) ?? [])[0] ?? null,
   },
   { blocks: gatewayObstacle },
 ];
@@ -51,15 +51,15 @@ const noTakeover = ({ policy, group, node }: Standby, why: string): string =>
 
 const say = defineMessages({
   "node-evicted": (node: string) => ({
-    cause: `${node} is not a member of the pair (evicted or not yet joined), so no node can take over`,
+    message: `${node} is not a member of the pair (evicted or not yet joined), so no node can take over`,
     fix: "Rebuild it, or remove it from the fleet file",
   }),
   "node-paused": (node: string) => `${node} is paused: it cannot take over groups until you resume it`,
   "node-down": (node: string, state: string) =>
     `${node} is ${state === "unclean" ? "lost" : state}: no node can take over until it is back`,
-  unready: (standby: Standby, obstacle: FoundObstacle["text"]) => {
-    const { cause, ...fix } = render(obstacle);
-    return { cause: noTakeover(standby, cause), ...fix };
+  unready: (standby: Standby, obstacle: TakeoverFinding["text"]) => {
+    const { message, ...fix } = render(obstacle);
+    return { message: noTakeover(standby, message), ...fix };
   },
   "interface-down": (standby: Standby, network: string) =>
     noTakeover(standby, `its interface on network ${network} is down. Check the cable`),
@@ -68,12 +68,12 @@ const say = defineMessages({
   "would-not-start": (standby: Standby, why: Message) => {
     const { policy, group } = standby;
     const clear = { kind: "group", verb: "clear", cluster: policy.cluster, group: group.name } as const;
-    return { cause: noTakeover(standby, render(why)), ...gapFix(fixWith`Fix the cause, then ${clear}.`) };
+    return { message: noTakeover(standby, render(why)), ...gapFix(fixWith`Fix the cause, then ${clear}.`) };
   },
   "not-pinged": (node: string, group: string) => `${node} has not checked the gateways of ${group} yet`,
   "term-not-agreed": (group: string) => `The nodes have not agreed on the witness's term for ${group} yet`,
   "witness-silent": (witness: string, nodes: string[], group: string) => ({
-    cause: `Witness ${witness} does not answer ${nodes.join(" and ")}: if a node fails now, ${group} stops committing`,
+    message: `Witness ${witness} does not answer ${nodes.join(" and ")}: if a node fails now, ${group} stops committing`,
     fix: `Open TCP port ${termPort} on it, and check its unit bulkhead-terms`,
   }),
   "at-risk": (group: string, resource: string, said: string) =>
@@ -83,7 +83,7 @@ const say = defineMessages({
   "no-redundancy": (node: string) => `No redundancy: ${node} is the only node that can run groups.`,
 });
 
-function nodeGaps(view: ClusterView, node: string): FoundGap[] {
+function nodeGaps(view: ClusterView, node: string): PairFinding[] {
   const state = view.nodes.find(({ name }) => name === node)?.state;
   if (state === "up") return [];
   if (state === undefined) return [fault(gapKeys.nodeEvicted(node), say("node-evicted", node))];
@@ -98,7 +98,7 @@ function redundancyWarnings(scenario: Scenario): Message[] {
   return [only === undefined ? say("all-paused") : say("no-redundancy", only)];
 }
 
-function failoverGaps(view: ClusterView, pair: LivePair): FoundGap[] {
+function failoverGaps(view: ClusterView, pair: LivePair): PairFinding[] {
   const { policy } = pair;
   return failoverGroups(policy).flatMap((group) => {
     const seen = view.groups.find(({ name }) => name === group.name);
@@ -112,7 +112,7 @@ function failoverGaps(view: ClusterView, pair: LivePair): FoundGap[] {
   });
 }
 
-function takeoverGaps({ obstacleOf }: LivePair, view: ClusterView, standby: Standby): FoundGap[] {
+function takeoverGaps({ obstacleOf }: LivePair, view: ClusterView, standby: Standby): PairFinding[] {
   const { seen, node, group } = standby;
   const topic = `${node} ${group.name}`;
   const obstacle = obstacleOf(seen, node);
@@ -126,7 +126,7 @@ function takeoverGaps({ obstacleOf }: LivePair, view: ClusterView, standby: Stan
 }
 
 /** A takeover without fencing needs both nodes to be able to win the witness's term. */
-function termGaps({ witness }: MscsPolicy, group: MscsGroup, seen: GroupView): FoundGap[] {
+function termGaps({ witness }: MscsPolicy, group: MscsGroup, seen: GroupView): PairFinding[] {
   const database = group.resources.find(usesWitnessTerm);
   const instances = seen.resources.find(({ name }) => name === database?.name)?.instances ?? [];
   const unready = instances.filter((instance) => instance.witness !== "ready");
@@ -137,7 +137,7 @@ function termGaps({ witness }: MscsPolicy, group: MscsGroup, seen: GroupView): F
   return [fault(key, say("witness-silent", witness.node, silent, group.name))];
 }
 
-function primaryGaps({ name: group, resources }: GroupView): FoundGap[] {
+function primaryGaps({ name: group, resources }: GroupView): PairFinding[] {
   return resources.flatMap(({ name, instances = [] }) => {
     const primary = instances.find(({ role }) => role === "primary");
     const risk = primary && riskOf(primary);
@@ -147,7 +147,7 @@ function primaryGaps({ name: group, resources }: GroupView): FoundGap[] {
 }
 
 /** Returns null if Pacemaker would start the group on `node` after the loss of its peer. */
-function whyBarred(view: ClusterView, standby: Standby): FoundGap["text"] | null {
+function whyBarred(view: ClusterView, standby: Standby): PairFinding["text"] | null {
   const { policy, group, seen, node } = standby;
   const failed = view.networks
     .filter(({ interfaces }) => interfaces.some((item) => item.node === node && item.state === "failed"))

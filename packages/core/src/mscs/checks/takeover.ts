@@ -1,24 +1,18 @@
 /** Why a node could not serve a group now: the state of its instances, and of its path to the gateways. */
 
-import { fixWith, type Repair, type WrittenFix } from "../../fixes/fix.ts";
-import { defineMessages, type Message, outputText, render } from "../../fleet/index.ts";
+import type { FindingText } from "../../fixes/finding.ts";
+import { fixWith, type WrittenFix } from "../../fixes/fix.ts";
+import { defineMessages, type Message, outputText } from "../../fleet/index.ts";
 import { causeAndFix } from "../../released/messages.ts";
 import { instanceOn, isLagging, lagText, riskOf } from "../live/instances.ts";
 import { replicaFix } from "../live/replica-fix.ts";
 import type { GroupView, InstanceView, ResourceView } from "../live/view.ts";
 
-export interface TakeoverObstacle {
-  /** A clause, such as "the replica of db on db-2 is catching up". */
-  cause: string;
-  /** One or more sentences, without the final period. */
-  fix: string;
-  repair?: Repair | undefined;
+export interface TakeoverFinding {
+  /** The message is a clause, such as "the replica of db on db-2 is catching up". The fix has no final period. */
+  text: Message<FindingText>;
   /** `passing`: it ends without an admin. `stuck`: it doesn't. `unclear`: it may be either. */
   outlook: "passing" | "unclear" | "stuck";
-}
-
-export interface FoundObstacle extends Pick<TakeoverObstacle, "outlook"> {
-  text: Message<Omit<TakeoverObstacle, "outlook">>;
 }
 
 export interface Takeover {
@@ -50,7 +44,11 @@ function copyText(copy: Copy, predicate: string, usual: WrittenFix = { fix: logF
   const { needs } = copy.instance;
   const source = { ...copy.target, from: [copy.instance] };
   const { fix, repair } = needs === undefined ? usual : replicaFix(needs, source, copy.resource);
-  return { cause: `${copyName(copy)} ${predicate}`, fix: fix.replace(/\.$/, ""), ...(repair && { repair }) };
+  return {
+    message: `${copyName(copy)} ${predicate}`,
+    fix: fix.replace(/\.$/, ""),
+    ...(repair && { repair }),
+  };
 }
 
 const say = defineMessages({
@@ -69,7 +67,7 @@ const say = defineMessages({
   unreachable: (copy: Copy) => copyText(copy, "is unreachable"),
   "at-risk": (copy: Copy, risk: string) => {
     const { cause, fix } = causeAndFix(risk);
-    return { cause: `${copyName(copy)} is not ready. ${cause}`, fix: fix ?? logFix(copy) };
+    return { message: `${copyName(copy)} is not ready. ${cause}`, fix: fix ?? logFix(copy) };
   },
   "cannot-catch-up": (copy: Copy) => copyText(copy, "cannot catch up"),
   disconnected: (copy: Copy) => copyText(copy, "is not connected to the primary"),
@@ -80,26 +78,18 @@ const say = defineMessages({
   },
   "maybe-outdated": (copy: Copy) => copyText(copy, "is not known to be up to date"),
   "gateways-down": () => ({
-    cause: "neither node reaches a gateway of the group",
+    message: "neither node reaches a gateway of the group",
     fix: "Check that the gateways are up and respond to ping",
   }),
   "no-gateway": (node: string) => ({
-    cause: `${node} reaches no gateway of the group`,
+    message: `${node} reaches no gateway of the group`,
     fix: `Check the network of ${node}`,
   }),
 });
 
-export function renderObstacle(found: FoundObstacle | null): TakeoverObstacle | null {
-  return found && { ...render(found.text), outlook: found.outlook };
-}
-
-export function instanceObstacle(pair: string, group: GroupView, node: string): TakeoverObstacle | null {
-  return renderObstacle(worstInstance(pair, group, node));
-}
-
 /** The worst obstacle among the group's resources. Those that are offline or on trial don't count. */
-export function worstInstance(pair: string, group: GroupView, node: string): FoundObstacle | null {
-  const found = group.resources.flatMap((resource): FoundObstacle[] => {
+export function instanceObstacle(pair: string, group: GroupView, node: string): TakeoverFinding | null {
+  const found = group.resources.flatMap((resource): TakeoverFinding[] => {
     const instance = instanceOn(resource, node);
     if (instance === undefined || resource.isOrderedOffline || resource.trial !== undefined) return [];
     if (isReady(resource, instance)) return [];
@@ -117,7 +107,7 @@ function isReady({ runs }: ResourceView, instance: InstanceView): boolean {
   return instance.canBePromoted === true && (instance.replication === "synchronous" || !isLagging(instance));
 }
 
-function whyUnready(copy: Copy): [FoundObstacle["outlook"], FoundObstacle["text"]] {
+function whyUnready(copy: Copy): [TakeoverFinding["outlook"], TakeoverFinding["text"]] {
   const { state, role, needs, replication, canBePromoted } = copy.instance;
   // Pacemaker is still recovering an instance that has a role.
   if (state === "failed") return [role === undefined ? "stuck" : "unclear", say("failed", copy)];
@@ -136,7 +126,7 @@ export function reachesGateway({ gateways }: GroupView, node: string | null): bo
   return gateways?.find((item) => item.node === node)?.isReachable ?? null;
 }
 
-export function gatewayObstacle({ kind, group, node }: Takeover): FoundObstacle | null {
+export function gatewayObstacle({ kind, group, node }: Takeover): TakeoverFinding | null {
   // A command is refused only if the group would return at once.
   if (kind === "drain" || (kind === "move" && !reachesGateway(group, group.owner))) return null;
   if (reachesGateway(group, node) !== false) return null;

@@ -8,7 +8,7 @@ import type { NodeFacts, WitnessFacts, WitnessReachFact } from "../validation/no
 import { failed, notApplicable, type Outcome, passed, skipped, warned } from "../validation/outcomes.ts";
 import { perNode, rowsOf } from "../validation/rows.ts";
 import type { Scenario } from "../what-if/reasons.ts";
-import { type FoundGap, fault, type LivePair, type PairCheck, type PairSetup, unknown } from "./check.ts";
+import { fault, type LivePair, type PairCheck, type PairFinding, type PairSetup, unknown } from "./check.ts";
 
 const row = rowsOf("configuration");
 
@@ -42,13 +42,16 @@ const portFix = (node: string, { address }: WitnessReachFact): string =>
   `Open TCP 5403 from ${node} to ${address}, and check that the witness is running.`;
 
 const say = defineMessages({
-  "no-witness": () => ({ cause: `There is no witness: ${withoutWitness}`, fix: "Add a witness to the pair" }),
+  "no-witness": () => ({
+    message: `There is no witness: ${withoutWitness}`,
+    fix: "Add a witness to the pair",
+  }),
   "not-voting": (node: string, onlyFor: string | undefined, why: string | null) => {
     const vote = onlyFor === undefined ? "not voting" : `voting only for ${onlyFor}`;
     return `Witness ${node} is ${vote}${why === null ? "" : `: ${why}`}. If ${onlyFor ?? "a node"} fails now, all groups stop`;
   },
   "not-reporting": (node: string) => ({
-    cause: `Witness ${node} is not reporting. If it is down and a node fails, all groups stop`,
+    message: `Witness ${node} is not reporting. If it is down and a node fails, all groups stop`,
     fix: "Bring it back online",
   }),
   "vote-unknown": (node: string) => `Corosync has not reported a vote from witness ${node}`,
@@ -80,12 +83,12 @@ const say = defineMessages({
   reachable: passed,
 });
 
-function missingWitness({ policy }: PairSetup): FoundGap[] {
+function missingWitness({ policy }: PairSetup): PairFinding[] {
   if (policy.witness !== null) return [];
   return [{ ...fault(gapKeys.noWitness, say("no-witness")), result: splitBrainResult(policy) }];
 }
 
-function missingVote({ policy: { witness }, view, witnessOnline }: LivePair): FoundGap[] {
+function missingVote({ policy: { witness }, view, witnessOnline }: LivePair): PairFinding[] {
   const { votes = null, why = null, onlyFor } = view?.witness ?? {};
   // Corosync's vote count takes precedence over the state of the witness's agent.
   if (witness === null || votes === true) return [];

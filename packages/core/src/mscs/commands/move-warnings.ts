@@ -13,7 +13,8 @@ export function moveWarnings(context: CommandContext, reports: readonly NodeRead
     .flatMap((move) => [move, ...followingMoves(policy, view, move)])
     .filter(({ group, to }) => (groupViewOf(view, group)?.owner ?? to) !== to);
   const gaps = setupGaps({ policy, reports }).filter(
-    (gap) => gap.level === "fault" && moves.some(({ group, to }) => gap.group === group && gap.node === to),
+    (gap) =>
+      gap.severity === "error" && moves.some(({ group, to }) => gap.group === group && gap.node === to),
   );
   const losses = takeoverLosses({ policy, reports }).filter(
     (loss) => loss.lostIn === "move" && moves.some(({ group }) => group === loss.group),

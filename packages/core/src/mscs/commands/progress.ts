@@ -1,12 +1,13 @@
 /** Determines a command's progress from the pair's live state. The agent polls until the command is done. */
 
 import { defineMessages, type Message, outputText, render, serviceId } from "../../fleet/index.ts";
+import { gapText } from "../checks/check.ts";
 import {
   instanceObstacle,
   type MissingPrimary,
   missingPrimary,
   missingPrimaryText,
-  type TakeoverObstacle,
+  type TakeoverFinding,
 } from "../checks/takeover.ts";
 import { holdNotes } from "../live/holds.ts";
 import { followersOf, nodesRunning, placeOf } from "../live/instances.ts";
@@ -53,19 +54,19 @@ const say = defineMessages({
   },
   moved: ({ name, to }: Goal, view: ClusterView, group: GroupView) =>
     `${name} is online on ${to}${trialNotes(group)}${stopNotes(group)}${holdNotes(view, [group])}`,
-  "move-blocked": ({ name, to }: Goal, { owner }: GroupView, { cause, fix }: TakeoverObstacle) =>
-    `${name} is online on ${owner} instead of ${to}: ${cause}. ${fix}`,
+  "move-blocked": ({ name, to }: Goal, { owner }: GroupView, obstacle: TakeoverFinding) =>
+    `${name} is online on ${owner} instead of ${to}: ${gapText(obstacle)}`,
   "move-banned": ({ name, to }: Goal, { owner }: GroupView, resource: ResourceView) => {
     const cause = outputText(resource.lastFailure ?? `${resource.name} failed there`);
     return `${name} is online on ${owner} instead of ${to}, where ${resource.name} failed too often: ${cause}. Fix the cause, clear its failures, then move it again`;
   },
-  "standby-stuck": (node: string, { cause, fix }: TakeoverObstacle) =>
-    `${node} cannot take over: ${cause}. ${fix}`,
-  "standby-not-ready": (node: string, { cause }: TakeoverObstacle) =>
-    `${node} cannot take over yet: ${cause}`,
+  "standby-stuck": (node: string, obstacle: TakeoverFinding) =>
+    `${node} cannot take over: ${gapText(obstacle)}`,
+  "standby-not-ready": (node: string, { text }: TakeoverFinding) =>
+    `${node} cannot take over yet: ${render(text).message}`,
   "can-take-over": (node: string, service: string) => `${node} can take over ${service}`,
-  "cannot-take-over": (node: string, service: string, { cause, fix, outlook }: TakeoverObstacle) =>
-    `${node} cannot take over ${service}: ${cause}${outlook === "stuck" ? `. ${fix}` : ""}`,
+  "cannot-take-over": (node: string, service: string, obstacle: TakeoverFinding) =>
+    `${node} cannot take over ${service}: ${obstacle.outlook === "stuck" ? gapText(obstacle) : render(obstacle.text).message}`,
   online: (name: string, seen: Target, place: string) =>
     `${label(name, seen)} is online on ${place}${isGroup(seen) ? trialNotes(seen) : ""}`,
   following: (name: string) => `${name} follows its source, and takes no writes until the cutover`,

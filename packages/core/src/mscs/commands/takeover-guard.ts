@@ -1,8 +1,8 @@
 /** Refuses moves and drains that would hand a group to a node that cannot serve it now. */
 import { fixBy } from "../../fixes/fix.ts";
-import { defineMessages, serviceId } from "../../fleet/index.ts";
-import { firstObstacle } from "../checks/catalog.ts";
-import type { Takeover, TakeoverObstacle } from "../checks/takeover.ts";
+import { defineMessages, render, serviceId } from "../../fleet/index.ts";
+import { findObstacle } from "../checks/catalog.ts";
+import type { Takeover, TakeoverFinding } from "../checks/takeover.ts";
 import { servingNodes } from "../live/instances.ts";
 import type { ClusterView } from "../live/view.ts";
 import type { MscsPolicy } from "../types.ts";
@@ -12,22 +12,28 @@ import { type GroupMove, neededGroups } from "./group-links.ts";
 import { groupViewOf, nodeViewOf, peerOf } from "./objects.ts";
 
 const say = defineMessages({
-  "cannot-take-over": ({ pair, group, node }: Takeover, { cause, fix, repair }: TakeoverObstacle) => ({
-    message: `${node} cannot take over ${serviceId(pair, group.name)} now: ${cause}`,
-    reason: `The group keeps running on ${group.owner}.`,
-    fix: `${fix}.`,
-    ...(repair && { repair }),
-  }),
+  "cannot-take-over": ({ pair, group, node }: Takeover, { text }: TakeoverFinding) => {
+    const { message, fix, repair } = render(text);
+    return {
+      message: `${node} cannot take over ${serviceId(pair, group.name)} now: ${message}`,
+      reason: `The group keeps running on ${group.owner}.`,
+      fix: `${fix}.`,
+      repair,
+    };
+  },
   "commits-would-wait": (pair: string, group: string, drained: string) => ({
     message: `Commits to ${serviceId(pair, group)} would wait for as long as ${drained} is drained`,
     reason: "In strict mode, every commit needs both nodes.",
     ...fixBy("Remove strict from the fleet file, or take the group offline first", takeOffline(pair, group)),
   }),
-  "last-copy": ({ pair, group, node }: Takeover, { cause, fix }: TakeoverObstacle, drained: string) => ({
-    message: `${drained} has the only working copy of ${serviceId(pair, group.name)}: ${cause}`,
-    reason: `${node} cannot take over, so ${serviceId(pair, group.name)} would stop.`,
-    ...fixBy(`${fix}. To continue anyway, take the group offline first`, takeOffline(pair, group.name)),
-  }),
+  "last-copy": ({ pair, group, node }: Takeover, { text }: TakeoverFinding, drained: string) => {
+    const { message, fix } = render(text);
+    return {
+      message: `${drained} has the only working copy of ${serviceId(pair, group.name)}: ${message}`,
+      reason: `${node} cannot take over, so ${serviceId(pair, group.name)} would stop.`,
+      ...fixBy(`${fix}. To continue anyway, take the group offline first`, takeOffline(pair, group.name)),
+    };
+  },
 });
 
 const takeOffline = (cluster: string, group: string) =>
@@ -42,7 +48,7 @@ export function checkTakeover(
   if (seen === undefined) return null;
   const needed = neededGroups(policy, group).flatMap((name) => groupViewOf(view, name) ?? []);
   const takeover: Takeover = { kind: "move", pair: policy.cluster, group: seen, needed, node: to };
-  const obstacle = firstObstacle(takeover);
+  const obstacle = findObstacle(takeover);
   return obstacle && say("cannot-take-over", takeover, obstacle);
 }
 
@@ -77,7 +83,7 @@ export function checkLastCopy({ policy, view, order }: CommandContext): CommandR
   const managed = policy.groups.flatMap(({ name }) => groupViewOf(view, name) ?? []);
   for (const group of managed.filter((item) => servingNodes(item).includes(object.name))) {
     const takeover: Takeover = { kind: "drain", pair: policy.cluster, group, node: peer.name };
-    const obstacle = firstObstacle(takeover);
+    const obstacle = findObstacle(takeover);
     if (obstacle) return say("last-copy", takeover, obstacle, object.name);
   }
   return null;

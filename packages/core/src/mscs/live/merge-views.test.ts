@@ -1,5 +1,6 @@
 /** When the two nodes' reports differ, the merged view must not flip between them. */
 import { expect, it } from "vitest";
+import { renderFinding } from "../checks/check.ts";
 import { sampleGroupView, samplePair, sampleResourceView, sampleView } from "../testing/sample.ts";
 import { mergeViews, withFullReasons } from "./merge-views.ts";
 import { protectionGaps } from "./protection.ts";
@@ -17,7 +18,9 @@ it("reports which node still reaches the witness, regardless of which reported l
   for (const view of both({ witness: cut }, { witness: votes })) {
     expect(view.witnessVotes).toBe(false);
     expect(view.witness).toEqual({ ...cut, onlyFor: "db-2" });
-    expect(protectionGaps(samplePair(), { view, witnessOnline: true, reports: [] })[0]?.cause).toBe(
+    expect(
+      renderFinding(protectionGaps(samplePair(), { view, witnessOnline: true, reports: [] })[0]!).message,
+    ).toBe(
       "Witness witness-1 is voting only for db-2: db-1 has no connection to it. If db-2 fails now, all groups stop",
     );
   }

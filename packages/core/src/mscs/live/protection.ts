@@ -1,6 +1,6 @@
 /** Determines whether a pair would survive the loss of either node. It is protected only if there is current evidence for every check. */
 import { findObstacle, pairChecks } from "../checks/catalog.ts";
-import { type FoundGap, type Gap, gapText, type LivePair, renderGap } from "../checks/check.ts";
+import { gapText, type LivePair, type PairFinding } from "../checks/check.ts";
 import { prerequisiteGroups } from "../commands/group-links.ts";
 import type { MscsPolicy } from "../types.ts";
 import { followersOf } from "./instances.ts";
@@ -27,12 +27,12 @@ export interface GroupProtection extends Pick<Protection, "isProtected" | "isUnk
 
 export type ProtectionEvidence = Omit<LivePair, "policy" | "obstacleOf">;
 
-export function protectionOf(gaps: readonly Gap[]): Protection {
-  const warnings = gaps.filter(({ level }) => level === "warning").map(gapText);
+export function protectionOf(gaps: readonly PairFinding[]): Protection {
+  const warnings = gaps.filter(({ severity }) => severity === "warn").map(gapText);
   const failedTests = gaps.filter(({ isFailedTest }) => isFailedTest).map(gapText);
   const awaitsUpgrade = gaps.find((gap) => gap.awaitsUpgrade)?.awaitsUpgrade;
-  const isUnknown = !awaitsUpgrade && gaps.some(({ level }) => level === "unknown");
-  const isOtherwiseReady = gaps.every((gap) => gap.awaitsUpgrade || gap.level === "warning");
+  const isUnknown = !awaitsUpgrade && gaps.some(({ severity }) => severity === "unknown");
+  const isOtherwiseReady = gaps.every((gap) => gap.awaitsUpgrade || gap.severity === "warn");
   return {
     isProtected: warnings.length === gaps.length,
     ...(failedTests.length > 0 ? { failedTests } : isUnknown && { isUnknown }),
@@ -42,7 +42,7 @@ export function protectionOf(gaps: readonly Gap[]): Protection {
   };
 }
 
-export function protectionGaps(policy: MscsPolicy, evidence: ProtectionEvidence): Gap[] {
+export function protectionGaps(policy: MscsPolicy, evidence: ProtectionEvidence): PairFinding[] {
   return ranked(findGaps(policy, evidence));
 }
 
@@ -50,7 +50,7 @@ export function protectionGaps(policy: MscsPolicy, evidence: ProtectionEvidence)
 export function judgeProtection(
   policy: MscsPolicy,
   evidence: ProtectionEvidence,
-): { gaps: Gap[]; protection: Protection } {
+): { gaps: PairFinding[]; protection: Protection } {
   const all = findGaps(policy, evidence);
   const groups = policy.groups.map(({ name }): GroupProtection => {
     const own = ranked(all.filter((gap) => concernsGroup(policy, gap, name)));
@@ -64,14 +64,14 @@ export function judgeProtection(
 /** A group cannot fail over without the groups that it needs. */
 export function concernsGroup(
   policy: MscsPolicy,
-  { only, group }: Pick<Gap, "only" | "group">,
+  { only, group }: Pick<PairFinding, "only" | "group">,
   name: string,
 ): boolean {
   if (only !== undefined) return only.includes(name);
   return group === undefined || group === name || prerequisiteGroups(policy, name).includes(group);
 }
 
-function findGaps(policy: MscsPolicy, evidence: ProtectionEvidence): FoundGap[] {
+function findGaps(policy: MscsPolicy, evidence: ProtectionEvidence): PairFinding[] {
   const pair: LivePair = {
     ...evidence,
     policy,
@@ -83,17 +83,17 @@ function findGaps(policy: MscsPolicy, evidence: ProtectionEvidence): FoundGap[] 
 }
 
 /** Returns the failed fence tests, the faults (or the unknowns, if there are no faults), and the warnings. */
-function ranked(all: readonly FoundGap[]): Gap[] {
+function ranked(all: readonly PairFinding[]): PairFinding[] {
   // Failed tests hide no unknowns, because a drill disregards them and must see the rest.
-  const at = (wanted: Gap["level"]) =>
-    all.filter(({ level, isFailedTest }) => level === wanted && !isFailedTest);
+  const at = (wanted: PairFinding["severity"]) =>
+    all.filter(({ severity, isFailedTest }) => severity === wanted && !isFailedTest);
   // The same holds for maintenance, and an unfinished upgrade.
-  const faults = [...at("fault"), ...(at("fault").every((gap) => gap.awaitsUpgrade) ? at("unknown") : [])];
-  return [...all.filter(({ isFailedTest }) => isFailedTest), ...faults, ...at("warning")].map(renderGap);
+  const faults = [...at("error"), ...(at("error").every((gap) => gap.awaitsUpgrade) ? at("unknown") : [])];
+  return [...all.filter(({ isFailedTest }) => isFailedTest), ...faults, ...at("warn")];
 }
 
 /** Readiness for a takeover matters only while there is a standby, and the group is meant to take clients. */
-function mattersNow({ node, group }: FoundGap, { policy, view }: LivePair): boolean {
+function mattersNow({ node, group }: PairFinding, { policy, view }: LivePair): boolean {
   if (node === undefined && group === undefined) return true;
   return (
     view?.engineBlind === null &&

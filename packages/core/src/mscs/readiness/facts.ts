@@ -3,8 +3,6 @@
  * reports together.
  */
 import * as z from "zod";
-import type { Repair } from "../../fixes/fix.ts";
-import type { Message } from "../../fleet/index.ts";
 import { count, longValue, name, rows, sentence } from "../../fleet/schema-parts.ts";
 
 /** A missing prerequisite on this node. `text` and `fix` are sentences without the final period. */
@@ -15,17 +13,6 @@ const missingPrerequisite = z.object({
   fix: sentence,
 });
 export type MissingPrerequisite = z.infer<typeof missingPrerequisite>;
-
-export interface Obstacle extends Pick<MissingPrerequisite, "group"> {
-  node: string;
-  /** False if the nodes differ but the start may still succeed. */
-  isCertain: boolean;
-  /** `effect` is the consequence, if it is not a failure to start or fence. */
-  why: Message<{ effect?: string; text: string; fix: string; repair?: Repair | undefined }>;
-  /** See `FoundGap`. */
-  about?: string;
-  awaitsUpgrade?: string;
-}
 
 /** A resource that runs as its own user on a shared disk. */
 const service = z.object({

@@ -1,14 +1,15 @@
 /** Finds what would break a PostgreSQL server's clients after a takeover, although the standby has all the data. */
 import { fixWith } from "../../fixes/fix.ts";
 import { defineMessages, render } from "../../fleet/index.ts";
+import type { NodeFinding } from "../checks/check.ts";
 import type { MscsPolicy } from "../types.ts";
 import { onNodes } from "../validation/facts.ts";
-import type { Obstacle } from "./facts.ts";
 import { labelOf, type NodeServer, type Reports, type Servers, serversOf } from "./postgres-servers.ts";
 import { isRaisedOnReplica, postgresSettings, settingOf, withheldValue } from "./postgres-settings.ts";
 
-/** Certain unless it says otherwise. */
-type Difference = Pick<Obstacle, "node" | "why"> & Partial<Pick<Obstacle, "isCertain" | "awaitsUpgrade">>;
+/** An error unless it says otherwise. */
+type Difference = Pick<NodeFinding, "node" | "text"> &
+  Partial<Pick<NodeFinding, "severity" | "awaitsUpgrade">>;
 type Requirement = NodeServer["requirements"][number] & { node: string };
 type RuleKind = keyof NodeServer["rules"];
 type Both = Servers & { primary: NodeServer; standby: NodeServer };
@@ -37,77 +38,81 @@ function settingText(server: NodeServer, name: string): string {
 }
 
 const say = defineMessages({
-  "breaks-clients": ({ group, resource }: Servers, isCertain: boolean, why: Obstacle["why"]) => ({
-    effect: `${isCertain ? "cannot" : "may not"} serve all clients of ${group.name}/${resource.name}`,
-    ...render(why),
+  "breaks-clients": (
+    { group, resource }: Servers,
+    { severity, text }: Pick<NodeFinding, "severity" | "text">,
+  ) => ({
+    effect: `${severity === "error" ? "cannot" : "may not"} serve all clients of ${group.name}/${resource.name}`,
+    ...render(text),
   }),
-  "faulty-configuration": (server: NodeServer, fault: NodeServer["faults"][number]) => ({
+  "faulty-configuration": (server: NodeServer, { text, fix }: NodeServer["faults"][number]) => ({
     effect: `has a faulty configuration for ${labelOf(server)}`,
-    ...fault,
+    message: text,
+    fix,
   }),
   "query-fails": (server: NodeServer, database: string) => ({
     effect: `cannot check the extensions and collations of ${labelOf(server)}`,
-    text: `The query in database ${database} fails`,
+    message: `The query in database ${database} fails`,
     fix: "Let the user postgres connect to it through the local socket",
   }),
   "not-durable": (server: NodeServer, name: string) => ({
     effect: `can lose commits of ${labelOf(server)}`,
-    text: `${name} is ${settingOf(server, name)}`,
+    message: `${name} is ${settingOf(server, name)}`,
     fix: `Set ${name} = on, and reload PostgreSQL`,
   }),
   "version-differs": (name: string, both: Both) => ({
-    text: versionText(name, both),
+    message: versionText(name, both),
     fix: "Install the same version on both nodes",
   }),
   "collation-differs": (name: string, both: Both, older: string) => {
     const then = older === both.standby.node ? "" : ` ${reindexText(both.standby.node)}`;
     const { fix, repair } =
       fixWith`To upgrade ${older} too, ${{ kind: "show", what: "maintenance", name: older }}.${then}`;
-    const text = `${versionText(name, both)}. With another collation version, indexes on text can return wrong results`;
-    return { text, fix: fix.replace(/\.$/, ""), repair };
+    const message = `${versionText(name, both)}. With another collation version, indexes on text can return wrong results`;
+    return { message, fix: fix.replace(/\.$/, ""), repair };
   },
   "setting-differs": (name: string, { primary, standby, isReplicated }: Both) => ({
-    text: `${name} is ${settingText(standby, name)}, but ${settingText(primary, name)}`,
+    message: `${name} is ${settingText(standby, name)}, but ${settingText(primary, name)}`,
     fix: `Set the same value on both nodes${isReplicated ? ", and apply it. ALTER SYSTEM changes only one node" : ""}`,
   }),
   "setting-missing": (name: string, primary: string) => ({
-    text: `${name} is set only on ${primary}`,
+    message: `${name} is set only on ${primary}`,
     fix: "Set it on both nodes",
   }),
   "rules-differ": (primary: NodeServer, kind: RuleKind, extra?: { node: string; at: string }) => {
     const detail = extra ? `only ${extra.node} has the rule at ${extra.at}` : "their order is not the same";
     return {
       effect: `does not admit the same clients to ${labelOf(primary)} as ${primary.node}`,
-      text: `The rules in ${kind === "ident" ? "pg_ident" : "pg_hba"}.conf differ (${detail})`,
+      message: `The rules in ${kind === "ident" ? "pg_ident" : "pg_hba"}.conf differ (${detail})`,
       fix: "Make them the same on both nodes, and reload PostgreSQL",
     };
   },
   "other-ca": ({ primary, standby }: Both) => ({
-    text: `Its TLS certificate is from another CA (${standby.certificate?.issuer}) than that of ${primary.node} (${primary.certificate?.issuer})`,
+    message: `Its TLS certificate is from another CA (${standby.certificate?.issuer}) than that of ${primary.node} (${primary.certificate?.issuer})`,
     fix: "Use certificates from the same CA on both nodes",
   }),
   "client-ca-missing": (primary: string) => ({
-    text: `Its ssl_ca_file lacks a CA that ${primary} accepts client certificates from`,
+    message: `Its ssl_ca_file lacks a CA that ${primary} accepts client certificates from`,
     fix: "Use the same file on both nodes",
   }),
   missing: ({ node, kind, name }: Requirement, isData: boolean) => ({
-    text: `The ${kind} ${name} is missing on ${node}`,
+    message: `The ${kind} ${name} is missing on ${node}`,
     fix: isData ? "Keep tablespaces on the group's disks" : requirementFixes[kind],
   }),
 });
 
-export function postgresObstacles(policy: MscsPolicy, reports: Reports): Obstacle[] {
+export function postgresObstacles(policy: MscsPolicy, reports: Reports): NodeFinding[] {
   return serversOf(policy, reports).flatMap((servers) => {
     const { group, all, primary, standby } = servers;
     const both = primary && standby && { ...servers, primary, standby };
     return [
       ...all.flatMap((server) => [...ownFaults(server), ...durability(server, servers)]),
       ...(both ? comparisons.flatMap((compare) => compare(both)) : []),
-    ].map(({ isCertain = true, why, ...difference }) => ({
+    ].map(({ severity = "error", text, ...difference }) => ({
       ...difference,
       group: group.name,
-      isCertain,
-      why: say("breaks-clients", servers, isCertain, why),
+      severity,
+      text: say("breaks-clients", servers, { severity, text }),
     }));
   });
 }
@@ -116,8 +121,10 @@ function ownFaults(server: NodeServer): Difference[] {
   const { node, faults } = server;
   const unchecked = server.unchecked.slice(0, 3);
   return [
-    ...faults.map((fault) => ({ node, why: say("faulty-configuration", server, fault) })),
-    ...unchecked.map((database) => ({ node, isCertain: false, why: say("query-fails", server, database) })),
+    ...faults.map((fault) => ({ node, text: say("faulty-configuration", server, fault) })),
+    ...unchecked.map(
+      (database): Difference => ({ node, severity: "warn", text: say("query-fails", server, database) }),
+    ),
   ];
 }
 
@@ -126,7 +133,7 @@ function durability(server: NodeServer, { resource, primary }: Servers): Differe
   return ["fsync", ...(isSynchronous ? ["synchronous_commit"] : [])]
     .filter((name) => server === primary || !primary?.sharedSettings.includes(name))
     .filter((name) => ["off", "local"].includes(settingOf(server, name)))
-    .map((name) => ({ node: server.node, why: say("not-durable", server, name) }));
+    .map((name) => ({ node: server.node, text: say("not-durable", server, name) }));
 }
 
 /** The major version on a shared disk is compared with its data, in `checks/prerequisites.ts`. */
@@ -136,9 +143,9 @@ function versions(both: Both): Difference[] {
   return Object.entries(primary.versions).flatMap(([name, wanted]): Difference[] => {
     const found = standby.versions[name] ?? wanted;
     if (found === wanted) return [];
-    if (name === "PostgreSQL") return [{ node, why: say("version-differs", name, both) }];
+    if (name === "PostgreSQL") return [{ node, text: say("version-differs", name, both) }];
     const older = found.localeCompare(wanted, "en", { numeric: true }) < 0 ? node : primary.node;
-    return [{ node, why: say("collation-differs", name, both, older), awaitsUpgrade: older }];
+    return [{ node, text: say("collation-differs", name, both, older), awaitsUpgrade: older }];
   });
 }
 
@@ -147,7 +154,7 @@ function settings(both: Both): Difference[] {
   return [...postgresSettings.keys()]
     .filter((name) => !primary.sharedSettings.includes(name) && !(isReplicated && isRaisedOnReplica(name)))
     .filter((name) => breaksClients(name, both))
-    .map((name) => ({ node: standby.node, why: say("setting-differs", name, both) }));
+    .map((name) => ({ node: standby.node, text: say("setting-differs", name, both) }));
 }
 
 function breaksClients(name: string, { primary, standby, group }: Both): boolean {
@@ -189,25 +196,31 @@ function mayListen(list: string, address: string): boolean {
 /** A module has defaults for its settings, but an application that reads a missing one gets an error. */
 function customSettings({ primary, standby }: Both): Difference[] {
   const libraries = primary.requirements.filter(({ kind }) => kind === "library");
-  return Object.keys(primary.settings).flatMap((name) => {
+  return Object.keys(primary.settings).flatMap((name): Difference[] => {
     const [prefix = "", rest] = name.split(".");
     if (rest === undefined || harmlessModule.test(prefix)) return [];
     if (Object.hasOwn(standby.settings, name) || primary.sharedSettings.includes(name)) return [];
     const isModule = libraries.some((library) => library.name.includes(prefix));
-    return [{ node: standby.node, isCertain: !isModule, why: say("setting-missing", name, primary.node) }];
+    return [
+      {
+        node: standby.node,
+        severity: isModule ? "warn" : "error",
+        text: say("setting-missing", name, primary.node),
+      },
+    ];
   });
 }
 
 function accessRules({ primary, standby }: Both): Difference[] {
-  return (["hba", "replication", "ident"] as const).flatMap((kind) => {
+  return (["hba", "replication", "ident"] as const).flatMap((kind): Difference[] => {
     const [ours, theirs] = [primary, standby].map(({ rules }) => rules[kind]?.map(({ digest }) => digest));
     if (!ours || !theirs || ours.join() === theirs.join()) return [];
     const extra = onNodes([primary, standby], ({ rules }) => rules[kind] ?? []).find(
       ({ digest }) => !ours.includes(digest) || !theirs.includes(digest),
     );
     // Each node's replication rules often name the other node.
-    const isCertain = kind !== "replication";
-    return [{ node: standby.node, isCertain, why: say("rules-differ", primary, kind, extra) }];
+    const severity = kind === "replication" ? "warn" : "error";
+    return [{ node: standby.node, severity, text: say("rules-differ", primary, kind, extra) }];
   });
 }
 
@@ -218,12 +231,14 @@ function serverCa(both: Both): Difference[] {
     theirs.authorities.some((other) => id.startsWith(other) || other.startsWith(id));
   if (ours.authorities.some(isShared)) return [];
   // Few clients verify a self-signed certificate.
-  return [{ node: both.standby.node, isCertain: !ours.isSelfSigned, why: say("other-ca", both) }];
+  return [
+    { node: both.standby.node, severity: ours.isSelfSigned ? "warn" : "error", text: say("other-ca", both) },
+  ];
 }
 
 function clientCas({ primary, standby: { node, clientAuthorities: theirs } }: Both): Difference[] {
   const isMissing = theirs && primary.clientAuthorities?.some((id) => !theirs.includes(id));
-  return isMissing ? [{ node, why: say("client-ca-missing", primary.node) }] : [];
+  return isMissing ? [{ node, text: say("client-ca-missing", primary.node) }] : [];
 }
 
 /** A takeover changes nothing about what both nodes lack. */
@@ -237,6 +252,10 @@ function requirements({ all, group, isReplicated }: Both): Difference[] {
     .filter(({ name, isPresent }) => !isPresent && present.includes(name))
     .map((item) => {
       const isData = item.kind === "tablespace" && !isReplicated;
-      return { node: item.node, isCertain: !(isData && mayBeMounted), why: say("missing", item, isData) };
+      return {
+        node: item.node,
+        severity: isData && mayBeMounted ? "warn" : "error",
+        text: say("missing", item, isData),
+      };
     });
 }

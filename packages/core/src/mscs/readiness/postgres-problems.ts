@@ -1,10 +1,11 @@
 /** PostgreSQL problems that leave the pair protected: retained WAL, and objects that a takeover leaves behind. */
+import type { FindingText } from "../../fixes/finding.ts";
 import { defineMessages, formatList, type Message, render } from "../../fleet/index.ts";
 import type { MscsPolicy } from "../types.ts";
 import { labelOf, type NodeServer, type Reports, type Servers, serversOf } from "./postgres-servers.ts";
 import { isRaisedOnReplica, postgresSettings, settingOf } from "./postgres-settings.ts";
 
-interface PostgresProblem {
+interface PostgresProblem extends FindingText {
   code:
     | "unlogged-tables"
     | "replication-slot"
@@ -14,8 +15,6 @@ interface PostgresProblem {
     | "indexes-outdated";
   /** Identifies the problem within its pair. */
   topic: string;
-  message: string;
-  fix: string;
 }
 
 /** Something that a takeover of the group would lose. */
@@ -29,7 +28,7 @@ export interface Loss {
 interface Found extends Pick<PostgresProblem, "code"> {
   topic?: string;
   lostIn?: Loss["lostIn"] | undefined;
-  text: Message<Pick<PostgresProblem, "message" | "fix">>;
+  text: Message<FindingText>;
 }
 
 export type FoundLoss = Omit<Loss, "message"> & Pick<Found, "text">;

@@ -1,7 +1,7 @@
 /** Validates a planned or running pair from the facts that its agents collected (like Test-Cluster). */
 import { render } from "../../fleet/index.ts";
 import { pairChecks } from "../checks/catalog.ts";
-import { type FoundGap, renderGap } from "../checks/check.ts";
+import { type PairFinding, renderFinding } from "../checks/check.ts";
 import type { MscsPolicy } from "../types.ts";
 import { inspectionOf, type PairInspection } from "./facts.ts";
 import { failed, warned } from "./outcomes.ts";
@@ -26,15 +26,15 @@ export function validatePair(
 }
 
 /** The gaps of the row's node or group override its outcome. */
-function renderRow({ node, group, outcome, ...subject }: Row, all: FoundGap[]): ValidationTest {
+function renderRow({ node, group, outcome, ...subject }: Row, all: PairFinding[]): ValidationTest {
   const row = { ...subject, node: node ?? null, ...render(outcome) };
   const gaps = all.filter((gap) => (!node || gap.node === node) && (!group || gap.group === group));
   if (gaps.length === 0 || row.result === "skipped") return row;
-  const texts = gaps.map(renderGap);
-  const faults = texts.map(({ cause, found = cause }) => `${found}.`);
+  const texts = gaps.map(renderFinding);
+  const faults = texts.map(({ message, found = message }) => `${found}.`);
   const fixes = new Set(texts.map(({ fix = "Remove the cause" }) => `${fix}.`));
   const about = gaps.flatMap((gap) => gap.about ?? []);
-  const isFailed = gaps.some(({ level, result }) => (result ? result === "fail" : level === "fault"));
+  const isFailed = gaps.some(({ severity, result }) => (result ? result === "fail" : severity === "error"));
   return { ...row, ...(isFailed ? failed : warned)(faults, [...fixes].join("\n"), about) };
 }
 

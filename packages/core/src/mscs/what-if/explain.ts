@@ -6,7 +6,7 @@
 import { defineMessages, type Message, render, serviceId } from "../../fleet/index.ts";
 import { getOwn } from "../../fleet/records.ts";
 import { pairChecks, takeoverLosses } from "../checks/catalog.ts";
-import { type FoundGap, gapText, type NodeReadiness, renderGap } from "../checks/check.ts";
+import { gapText, type NodeReadiness, type PairFinding } from "../checks/check.ts";
 import { waitsForFencing } from "../fencing/needs.ts";
 import type { MscsGroup, MscsPolicy, MscsResource } from "../types.ts";
 import { nodesOf } from "../validation/facts.ts";
@@ -31,15 +31,15 @@ type Explained = Omit<GroupOutcome, "why"> & { why: Message[] };
 
 const times = (count: number): string => (count === 1 ? "1 time" : `${count} times`);
 
-const gapSentence = (gap: FoundGap): string => `${gapText(renderGap(gap))}.`;
+const gapSentence = (gap: PairFinding): string => `${gapText(gap)}.`;
 
 const blockedReason =
   "a resource with restart action none failed there, so neither it nor its dependencies can be stopped";
 
 const say = defineMessages({
-  returns: (id: string, from: string, gap: FoundGap) =>
+  returns: (id: string, from: string, gap: PairFinding) =>
     `${id} is interrupted and returns to ${from}. ${gapSentence(gap)}`,
-  "not-taken-over": (id: string, gap: FoundGap) => `${id} is left offline. ${gapSentence(gap)}`,
+  "not-taken-over": (id: string, gap: PairFinding) => `${id} is left offline. ${gapSentence(gap)}`,
   removed: (id: string) => `${id} is no longer in the policy: it goes offline and is removed.`,
   "failover-limit": (id: string, done: number, { periodHours, threshold }: MscsGroup["failover"]) =>
     `${id} is left offline: it has failed over ${times(done)} within ${periodHours} h, and its limit is ${threshold}.`,
@@ -137,7 +137,7 @@ export function explain(
 }
 
 /** The outcome if the node that would get the group cannot start it, or cannot fence its owner. */
-function withObstacle(scenario: Scenario, outcome: Explained, obstacle: FoundGap | undefined): Explained {
+function withObstacle(scenario: Scenario, outcome: Explained, obstacle: PairFinding | undefined): Explained {
   const { from } = outcome;
   const group = scenario.policy.groups.find(({ name }) => name === outcome.group);
   if (group === undefined || obstacle === undefined) return outcome;

@@ -2,9 +2,10 @@
 import { defineMessages, formatList, serviceId, withPeriod } from "../../fleet/index.ts";
 import {
   concernsGroup,
-  type Gap,
   groupsBehindFencing,
   type MscsPolicy,
+  type PairFinding,
+  renderFinding,
   setupGaps,
 } from "../../mscs/index.ts";
 import { type Policies, pairsOf } from "../clusters.ts";
@@ -16,13 +17,15 @@ const idsOf = (cluster: string, groups: string[]): string =>
   formatList(groups.map((group) => serviceId(cluster, group)));
 
 const say = defineMessages({
-  "protection-ends": (cluster: string, groups: string[], { key, cause, fix, level }: Gap) =>
-    warning("B-unprotected", pairObjects(cluster), {
-      about: [key, ...groups],
+  "protection-ends": (cluster: string, groups: string[], gap: PairFinding) => {
+    const { message, fix } = renderFinding(gap);
+    return warning("B-unprotected", pairObjects(cluster), {
+      about: [gap.key, ...groups],
       message: `This plan ends the protection of ${groups.length > 0 ? idsOf(cluster, groups) : `pair ${cluster}`}`,
-      reason: `${withPeriod(cause)}${level === "fault" ? " Patch runs and drills refuse a pair that is not protected." : ""}`,
+      reason: `${withPeriod(message)}${gap.severity === "error" ? " Patch runs and drills refuse a pair that is not protected." : ""}`,
       fix: withPeriod(fix ?? "Undo that change, unless you accept the risk"),
-    }),
+    });
+  },
   "waits-for-broken-device": (cluster: string, groups: string[]) =>
     warning("B-unprotected", pairObjects(cluster), {
       about: groups,
@@ -49,21 +52,21 @@ export function checkLostProtection(
   });
 }
 
-function gapsOf(policy: MscsPolicy): Gap[] {
+function gapsOf(policy: MscsPolicy): PairFinding[] {
   const all = setupGaps({ policy, reports: [] });
-  return all.filter(({ level, key }) => level === "fault" || groupOutages.includes(key));
+  return all.filter(({ severity, key }) => severity === "error" || groupOutages.includes(key));
 }
 
 function newGaps(old: MscsPolicy, policy: MscsPolicy): RefusalMessage[] {
   const known = gapsOf(old);
-  const wasPairProtected = known.every(({ level }) => level !== "fault");
+  const wasPairProtected = known.every(({ severity }) => severity !== "error");
   const wereProtected = old.groups
     .map(({ name }) => name)
     .filter((name) => policy.groups.some((group) => group.name === name))
     .filter((name) => !known.some((gap) => concernsGroup(old, gap, name)));
   return gapsOf(policy).flatMap((gap) => {
     const groups = wereProtected.filter((name) => concernsGroup(policy, gap, name));
-    const isLoss = groups.length > 0 || (wasPairProtected && gap.level === "fault");
+    const isLoss = groups.length > 0 || (wasPairProtected && gap.severity === "error");
     return isLoss ? say("protection-ends", policy.cluster, groups, gap) : [];
   });
 }

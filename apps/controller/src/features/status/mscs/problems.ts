@@ -3,7 +3,6 @@ import { stuckNodes } from "@bulkhead/api/conditions";
 import { withPeriod } from "@bulkhead/core/fleet";
 import {
   type ClusterView,
-  type Gap,
   gapText,
   hasReplicatedDatabase,
   isLagging,
@@ -11,8 +10,10 @@ import {
   type MscsPolicy,
   type NodeReadiness,
   needsFencing,
+  type PairFinding,
   peerOf,
   postgresProblems,
+  renderFinding,
   roleOfNodes,
 } from "@bulkhead/core/mscs";
 import {
@@ -38,7 +39,7 @@ export interface PairFacts {
   live: LiveFleet;
   nodes: readonly NodeReport[];
   best: ReportedView | null;
-  gaps: readonly Gap[];
+  gaps: readonly PairFinding[];
   reports: readonly NodeReadiness[];
   drift: readonly string[];
   services: readonly Service[];
@@ -177,14 +178,15 @@ function resourceProblems(
 }
 
 /** Gaps that are only warnings either describe how the pair was built, or are reported as network problems. */
-function protectionProblems(gap: Gap, facts: PairFacts, best: ReportedView): Draft[] {
+function protectionProblems(gap: PairFinding, facts: PairFacts, best: ReportedView): Draft[] {
   const { services } = facts;
-  const { level, key: topic, isConsequence, missing, node, outlook, cause, fix = "", repair } = gap;
-  if (level === "warning" || isConsequence) return [];
+  const { key: topic, isConsequence, missing, node, outlook } = gap;
+  if (gap.severity === "warn" || isConsequence) return [];
+  const { message: cause, fix = "", repair } = renderFinding(gap);
   const [text, parts] = [gapText(gap), { message: withPeriod(cause), fix: withPeriod(fix), repair }];
   const severity = outlook === "stuck" ? "error" : "warn";
   if (outlook && node) return [{ code: "standby-not-ready", concerns: node, topic, severity, ...parts }];
-  const code = level === "fault" ? "not-protected" : "protection-unverified";
+  const code = gap.severity === "error" ? "not-protected" : "protection-unverified";
   if (missing === undefined) return [{ code, topic, message: withPeriod(text), ...(repair && parts) }];
   const { view, status } = best;
   const isDown = view.nodes.some(({ name, state }) => name === missing && state === "down");

@@ -1,0 +1,22 @@
+/**
+ * The result of a check, and the one scale of severity. Checks of a pair and of a database return findings, which become problems,
+ * refusals, risks and rows of a validation. The doctor's report and a database's answers have published words of their own, and
+ * `riskSeverityOf` and `publishFinding` translate to them.
+ */
+import type { WrittenFix } from "./fix.ts";
+
+/**
+ * `unknown`: the check could not run, so it may hide an error. `note`: a state that an admin asked for, or that passes without help.
+ */
+export type Severity = "error" | "unknown" | "warn" | "note";
+
+export interface FindingText extends WrittenFix {
+  message: string;
+}
+
+export interface Finding extends FindingText {
+  severity: Extract<Severity, "error" | "warn">;
+}
+
+export const error = (message: string, fix: string): Finding => ({ severity: "error", message, fix });
+export const warning = (message: string, fix: string): Finding => ({ severity: "warn", message, fix });
