@@ -13,7 +13,7 @@ export function findLostCharacter(text: string): Problem | null {
     column: before.length - before.lastIndexOf("\n"),
     path: "",
     message: "a character was lost here because the file is not UTF-8",
-    cure: "Save the file as UTF-8. Most editors let you choose the encoding under Save As.",
+    fix: "Save the file as UTF-8. Most editors let you choose the encoding under Save As.",
   };
 }
 
