@@ -78,7 +78,6 @@ derive_term_facts() {
   fact_arbiter=$arbiter fact_term=$term_state fact_quorum=$quorum
   case "${peer_term:--}" in -) fact_peer_term=none ;; "$term") fact_peer_term=same ;; *) fact_peer_term=other ;; esac
   case "$peer_claims" in yes | soon) fact_peer_claims=$peer_claims ;; *) fact_peer_claims=not_now ;; esac
-  [ -e "$state/peer-claims" ] || fact_peer_claims=never
   # A takeover asks again, whatever the last poll has found.
   case "$1" in primary | promote) use_answer "$claim_reply" ;; *) recall_answer ;; esac
   fact_witness=$answer

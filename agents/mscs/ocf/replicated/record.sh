@@ -1,5 +1,5 @@
 # The records that the nodes exchange, and the sessions, offers and grants in them (docs/internals/decisions/0021).
-# State files: grant offer peer-claims position restarted session
+# State files: grant offer position restarted session
 
 record_attribute="bulkhead-record-$instance"
 # Fields are only ever appended. A record without a version has version 1.
@@ -33,12 +33,6 @@ read_records() {
   read -r peer_standing peer_token peer_session peer_offer peer_role peer_ready peer_content peer_major peer_lag peer_lag_seconds _ peer_replay peer_term peer_last_record peer_claims peer_origin _ <<END
 ${record:-$missing}
 END
-  # The version of a peer that has left still matters.
-  if [ -n "$peer_claims" ]; then
-    [ -e "$state/peer-claims" ] || remember_flag peer-claims
-  elif [ -n "$record" ]; then
-    forget peer-claims
-  fi
   # Only numbers may reach the arithmetic that compares it.
   case "$peer_last_record" in -) ;; *[!0-9:]* | :* | *: | *:*:*) peer_last_record=unknown ;; esac
   record_of "$me" "$records"

@@ -199,7 +199,6 @@ rules_demote() {
   case "$fact_server" in exited | hung | recovering | readonly | writable) decision='stop_server'; return ;; esac
   case "$fact_standing:$fact_peer:$fact_peer_session:$fact_lineage:$fact_clean" in sole:replica:new:same:yes | forced:replica:new:same:yes) decision='mark_shared'; return ;; esac
   case "$fact_peer_session:$fact_offer:$fact_clean" in shared:none:yes | shared:open:yes) decision='offer_wal_end'; return ;; esac
-  case "$fact_standing:$fact_term:$fact_peer_claims" in shared:agreed:never) decision='give_up_term'; return ;; esac
   case "$fact_standing:$fact_term:$fact_peer:$fact_peer_claims" in shared:agreed:replica:soon | shared:agreed:replica:not_now) decision='give_up_term'; return ;; esac
   case "$fact_standing:$fact_term:$fact_peer:$fact_witness" in shared:agreed:replica:silent | shared:agreed:replica:closed) decision='give_up_term'; return ;; esac
   case "$fact_role" in primary) decision='become_standby'; return ;; esac
@@ -215,7 +214,6 @@ rules_stop() {
   case "$fact_standing:$fact_peer:$fact_peer_role:$fact_waited" in replica:shared:primary:briefly | replica:shared:standby:briefly) decision='wait_a_moment'; return ;; esac
   case "$fact_server:$fact_standing" in foreign:sole | foreign:forced | foreign:shared | foreign:replica | foreign:stale | foreign:damaged) decision='stop_server'; return ;; esac
   case "$fact_server" in exited | hung | recovering | readonly | writable) decision='stop_server'; return ;; esac
-  case "$fact_standing:$fact_term:$fact_peer_claims" in shared:agreed:never) decision='give_up_term'; return ;; esac
   case "$fact_standing:$fact_term:$fact_peer:$fact_peer_claims" in shared:agreed:replica:soon | shared:agreed:replica:not_now) decision='give_up_term'; return ;; esac
   case "$fact_standing:$fact_term:$fact_peer:$fact_witness" in shared:agreed:replica:silent | shared:agreed:replica:closed) decision='give_up_term'; return ;; esac
   case "$fact_role" in standby | primary) decision='become_stopped'; return ;; esac

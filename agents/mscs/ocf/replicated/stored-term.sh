@@ -11,8 +11,7 @@ update_stored_term() {
   recall_term
   recall stored stored-term
   case "$term_state" in stored) return ;; none | proposed) erase_stored_term; return ;; esac
-  # After a takeover with a stored term, version 0.5 would rewind without keeping its data.
-  [ "$stored" != "$term" ] && [ -e "$state/peer-claims" ] || return 0
+  [ "$stored" != "$term" ] || return 0
   remember_flag stored-term && echo "$me $standing $token ${session:--} $term" >"$term_file" && sync "$term_file" "${term_file%/*}" &&
     remember stored-term "$term" || is_term_unstored=yes
 }

@@ -13,14 +13,14 @@ const resources = [
 ] as MscsResource[];
 const before = sampleView({ groups: [replicatedGroup(primary, replica)] });
 const stopped = sampleView({ groups: [replicatedGroup(primary, { state: "offline" })] });
-const releasedRecord = "replica - s - standby yes - 15 0 0";
 
 function pairWith(given: Record<string, string | Error> = {}, name = "sql") {
-  const attributes = new Map<string, string | Error>(
-    Object.entries({ record: `${releasedRecord} 2 free`, ...given }),
-  );
+  const attributes = new Map<string, string | Error>(Object.entries(given));
   const actions: Partial<PlanInput["tools"]["actions"]> = {
-    request: async (_id, _node, verb) => void attributes.set("request", verb ?? ""),
+    async request(_id, _node, verb) {
+      if (given["request"] instanceof Error) throw given["request"];
+      attributes.set("request", verb ?? "");
+    },
     isRequested: async () => attributes.has("request"),
     reported(_id, _node, kind) {
       const value = attributes.get(kind) ?? "";
@@ -60,14 +60,8 @@ it.each([
 
 it("does not continue if Pacemaker cannot be asked", async () => {
   const error = new Error("not connected");
-  await expect(pairWith({ record: error }).move?.begin()).rejects.toThrow(error);
+  await expect(pairWith({ request: error }).move?.begin()).rejects.toThrow(error);
   await expect(pairWith({ risk: error }).move?.progress?.(before)).rejects.toThrow(error);
-});
-
-it("does not wait for a released resource agent", async () => {
-  const { move } = pairWith({ record: releasedRecord });
-  await move?.begin();
-  expect(await move?.progress?.(before)).toMatchObject({ state: "done" });
 });
 
 it("checks neither the owner nor a stopped replica for a move", () => {

@@ -11,7 +11,7 @@ import {
 } from "@bulkhead/core/mscs";
 import type { OperationStep, PlanInput } from "./plan.ts";
 
-interface Target {
+interface CheckedInstance {
   group: string;
   resource: string;
   node: string;
@@ -38,25 +38,22 @@ export function restartChecks(input: PlanInput): OperationStep[] {
   return checkSteps(input, targets, { ability: "start again", kinds: ["start-error"] });
 }
 
-function runningInstances({ tools: { policy }, before }: PlanInput, group: string): Target[] {
+function runningInstances({ tools: { policy }, before }: PlanInput, group: string): CheckedInstance[] {
   return (groupPolicyOf(policy, group)?.resources ?? [])
     .filter(({ type }) => type === "replicatedPostgresql")
     .flatMap(({ name }) => policy.nodes.map(({ node }) => ({ group, resource: name, node })))
     .filter((target) => isRunning(before, target));
 }
 
-function isRunning(view: ClusterView, { group, resource, node }: Target): boolean {
+function isRunning(view: ClusterView, { group, resource, node }: CheckedInstance): boolean {
   const seen = groupViewOf(view, group)?.resources.find(({ name }) => name === resource);
   return seen?.instances?.some((item) => item.node === node && item.state === "online") ?? false;
 }
 
-/** The resource agent of version 0.3.0 would never answer. Its record has no protocol version. */
-const takesChecks = (record: string): boolean => Number(record.split(" ")[10]) >= 2;
-
 /** `kinds` are the attributes whose messages stop the command. */
 function checkSteps(
   { tools: { actions, policy } }: PlanInput,
-  targets: readonly Target[],
+  targets: readonly CheckedInstance[],
   { ability, kinds }: { ability: string; kinds: readonly string[] },
 ): OperationStep[] {
   return targets.map((target) => {
@@ -65,9 +62,7 @@ function checkSteps(
     const subject = `${group}/${resource} on ${node}`;
     return {
       text: `Checking that ${subject} can ${ability}`,
-      async begin() {
-        if (takesChecks(await actions.reported(id, node, "record"))) await actions.request(id, node, "check");
-      },
+      begin: () => actions.request(id, node, "check"),
       async progress(view) {
         if (await actions.isRequested(id, node))
           return {

@@ -256,8 +256,6 @@ export class WatchdogFencing {
   async #writeDropIn(settings: WatchdogSettings): Promise<void> {
     const { sbd, paths } = this.#options;
     const recorded = driversIn((await readOrNull(paths.sbdDropIn))?.toString("utf8") ?? "");
-    // Earlier agents recorded only softdog, in this file.
-    if (recorded.length === 0 && (await readOrNull(paths.softdogModule)) !== null) recorded.push("softdog");
     const drivers = (await sbd.driversOf(settings.device)) ?? recorded;
     if (await writeIfChanged(paths.sbdDropIn, sbdDropIn(settings, drivers), 0o644)) await sbd.reloadUnits();
   }

@@ -197,8 +197,6 @@ describe("the watchdog's driver", () => {
       return (await readFile(pair.paths.sbdDropIn, "utf8")).match(/modprobe .*/g);
     };
     expect(await loadedWith([])).toBeNull();
-    await writeFile(pair.paths.softdogModule, "softdog\n");
-    expect(await loadedWith(null)).toEqual(["modprobe softdog"]);
     expect(await loadedWith(["i6300esb"])).toEqual(["modprobe i6300esb"]);
     expect(await loadedWith(null)).toEqual(["modprobe i6300esb"]);
     expect(pair.sbd.reliedOnAtStop).toEqual([]);

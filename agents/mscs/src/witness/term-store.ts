@@ -37,7 +37,7 @@ export function openTermStore(path: string, clock: Pick<Clock, "monotonicMs">): 
       records = next;
       writtenAt = clock.monotonicMs();
     }
-    // Version 0.5 compares the whole line.
+    // A node that asks only about its term compares the whole line.
     return `${answer} ${record.term}${request.wal === undefined ? "" : ` ${record.wal ?? "-"}`}`;
   };
 }

@@ -87,7 +87,6 @@ function passingFaults({
     // Replay has stalled, or has stopped at a recovery target.
     { peerOffer: peerOffer === "replayed" ? "received" : peerOffer, walEnd: "unknown" },
     { launch: server === "readonly" ? "outdated" : "current" },
-    { peerClaims: "never" },
     { peerClaims: "soon" },
     // The network is split, or Pacemaker does not answer.
     { ...unseen, peer: "absent" },

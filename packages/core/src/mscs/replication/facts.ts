@@ -88,11 +88,8 @@ export interface Observations {
   term: "none" | "proposed" | "agreed" | "stored";
   /** The term in the peer's record, against this node's. */
   peerTerm: "none" | "same" | "other";
-  /**
-   * Whether the peer can claim the term. `soon`: it is about to propose one. `never`: it runs version 0.5, which takes over from a demoted
-   * primary without a claim.
-   */
-  peerClaims: "yes" | "soon" | "not_now" | "never";
+  /** Whether the peer can claim the term. `soon`: it is about to propose one. */
+  peerClaims: "yes" | "soon" | "not_now";
   /** The witness's last answer about this node's term. `closed`: it is not the current one, and this node has not won it. */
   witness: "unknown" | "silent" | "open" | "won" | "closed";
   /** `own`: Corosync has settled that this node keeps running. */

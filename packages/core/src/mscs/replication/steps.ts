@@ -93,14 +93,14 @@ const agreeOnTerm: Table = [
 ];
 
 const hasTerm: Conditions = { standing: "shared", term: "agreed" };
-/** A replica that cannot claim the term can take over only from a former primary that has none. */
+/**
+ * A replica that cannot claim the term can take over only from a former primary that has none. Otherwise a primary that steps
+ * down keeps its term, with which it can continue if the replica is lost before it takes over.
+ */
 const yieldTerm: Table = [
   { when: { ...hasTerm, peer: "replica", peerClaims: ["soon", "not_now"] }, result: "give_up_term" },
   { when: { ...hasTerm, peer: "replica", witness: ["silent", "closed"] }, result: "give_up_term" },
 ];
-
-/** A primary otherwise keeps its term, with which it can continue if the replica is lost before it takes over. */
-const stepDown: Table = [{ when: { ...hasTerm, peerClaims: "never" }, result: "give_up_term" }, ...yieldTerm];
 
 /** Once the replica has given up its grant, a former primary no longer needs it to start. */
 const reclaim: Table = [
@@ -273,7 +273,7 @@ const demote: Table = [
   ...stopServer,
   { when: { ...newReplica, clean: "yes" }, result: "mark_shared" },
   { when: { peerSession: "shared", offer: ["none", "open"], clean: "yes" }, result: "offer_wal_end" },
-  ...stepDown,
+  ...yieldTerm,
   { when: { role: "primary" }, result: "become_standby" },
   ...publish,
   { when: {}, result: "done" },
@@ -289,7 +289,7 @@ const stop: Table = [
     result: "wait_a_moment",
   },
   ...stopServer,
-  ...stepDown,
+  ...yieldTerm,
   { when: { role: ["standby", "primary"] }, result: "become_stopped" },
   ...reclaim,
   { when: {}, result: "done" },

@@ -15,7 +15,7 @@ export interface TermRequest {
   /** `-` if the node has none. */
   term: string;
   node: string;
-  /** A position to report, or `-` to only ask for it. Version 0.5 sends neither. */
+  /** A position to report, or `-` to only ask for it. Absent if the node asks only about its term. */
   wal?: string;
 }
 
