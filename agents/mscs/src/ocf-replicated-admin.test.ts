@@ -211,7 +211,7 @@ describe.skipIf(!canRunNodes)(
 
     it("keeps serving without the database postgres, and copies again once it is back", async () => {
       await change("DROP DATABASE postgres WITH (FORCE)");
-      await afterChecks(() => primary.attribute("risk")).toContain("createdb -p 5432 postgres");
+      await afterChecks(() => primary.attribute("fix-risk")).toContain("createdb -p 5432 postgres");
       await change("CREATE TABLE still_served ()");
       await run(primary, "createdb -p 5432 postgres");
       await afterChecks(() => primary.attribute("risk") + replica.attribute("risk")).toBe("");

@@ -108,7 +108,7 @@ export function createActions(tools: ActionTools) {
     /** Publishes that this node keeps retrying a resource. The attribute is dropped when the node leaves. */
     markRetried: (id: string, isRetried: boolean) => publish(retryAttribute(id), isRetried ? 1 : null),
     /** Reports on this node's instance of a resource, in place of its resource agent. Null removes the report. */
-    report: (id: string, kind: "replication" | "outage", value: string | null) =>
+    report: (id: string, kind: "replication" | "outage" | "fix-outage", value: string | null) =>
       publish(`bulkhead-${kind}-${id}`, value),
     /** Leaves a request for the resource agent on a node, which removes it when it acts. Null withdraws it. */
     request: (id: string, node: string, verb: string | null) => request(run, { id, node }, verb),

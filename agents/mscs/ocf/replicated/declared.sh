@@ -1,5 +1,5 @@
 # Takes the settings and clients of the fleet file, which the node's agent has saved, once PostgreSQL accepts them.
-# State files: declared-error declared-new declared-previous declared-rejected declared-trial declared.conf
+# State files: declared-error declared-fix declared-new declared-previous declared-rejected declared-trial declared.conf
 
 declared_directory=${BULKHEAD_DECLARED_DIRECTORY:-/etc/bulkhead-postgresql}/$instance
 
@@ -12,10 +12,10 @@ take_declared() {
     settings_text "$settings_file" '' '' "$state/declared-new" >"$state/declared-trial" && chmod 644 "$state/declared-trial" ||
     note_failed_write || return
   if ! capture setting hba_file "$state/declared-trial"; then
-    remember declared-error "PostgreSQL on $me rejects the declared settings, so it keeps the previous ones: $(settings_error). Correct them in the fleet file."
+    note_declared_error "PostgreSQL on $me rejects the declared settings, so it keeps the previous ones: $(settings_error)."
   elif ! write_hba "${said##*"
 "}"; then
-    remember declared-error "The declared clients cannot be written to pg_hba.conf on $me: $(words). Check that file and its disk."
+    note_declared_error "The declared clients cannot be written to pg_hba.conf on $me: $(words)." "Check that file and its disk."
   else
     forget declared-error
     [ -z "$said" ] || reload_server
@@ -38,10 +38,11 @@ retreat_from_declared() {
   # If the previous settings fail too, the declared ones were not to blame.
   [ -e "$state/declared-previous" ] || { forget declared-rejected declared-error; return 1; }
   mv "$state/declared.conf" "$state/declared-rejected" && mv "$state/declared-previous" "$state/declared.conf" || return
-  remember declared-error "PostgreSQL on $me does not start with the declared settings, so it keeps the previous ones: $1. Correct them in the fleet file."
+  note_declared_error "PostgreSQL on $me does not start with the declared settings, so it keeps the previous ones: $1."
   log_event "did not start with the declared settings: $1"
 }
 
+note_declared_error() { remember declared-fix "${2:-Correct them in the fleet file.}"; remember declared-error "$1"; }
 confirm_declared() { forget declared-previous; }
 
 declared_clients() {

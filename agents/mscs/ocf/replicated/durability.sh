@@ -4,7 +4,7 @@
 # A primary that has stalled for this many seconds hands over to a replica that is ready.
 handover_after=12
 # The message about a disk that has stalled or refuses writes.
-disk_fault=''
+disk_fault='' disk_fix='Check that disk, and look for errors with: journalctl -k'
 
 # Overwrites one block in place, as PostgreSQL does with its WAL. That also works on a full disk.
 write_blocks() {
@@ -32,7 +32,7 @@ check_durability() {
   if [ -z "$cause" ] || { [ -n "$1" ] && [ "$stalled" -lt "$stall_limit" ]; }; then
     forget disk-fault
   elif [ "$stalled" -ge "$stall_limit" ]; then
-    remember disk-fault "The disk of $data on $me $cause. Check that disk, and look for errors with: journalctl -k"
+    remember disk-fault "The disk of $data on $me $cause."
   fi
   recall_disk_fault
   test_writes_if_due
@@ -62,12 +62,10 @@ forget_handover() { forget handover; }
 
 # Every step that needs the disk would hang, so the node counts as unusable.
 recall_disk_fault() {
-  ! recall disk_fault disk-fault || [ "$role" = primary ] || set_unusable "$disk_fault"
+  ! recall disk_fault disk-fault || [ "$role" = primary ] || set_unusable "$disk_fault $disk_fix"
 }
 
-explain_stall() {
-  echo "${disk_fault:-Commits on $me wait for their WAL to be written. Check its disk, and the processes of PostgreSQL.}"
-}
+explain_stall() { echo "${disk_fault:-Commits on $me wait for their WAL to be written.}"; }
 
 # A shutdown would wait for the disk. A killed process may wait too, but it never acknowledges another commit.
 kill_server() {

@@ -18,10 +18,7 @@ remember_flag() {
   { true >"$state/$1"; } 2>/dev/null || note_failed_write
 }
 
-note_failed_write() {
-  is_memory_full=yes
-  return 1
-}
+note_failed_write() { is_memory_full=yes; return 1; }
 
 # Finds out before a takeover whether a new file would fit.
 test_memory() { remember room '' && remember_flag room; }

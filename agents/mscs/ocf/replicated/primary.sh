@@ -45,7 +45,7 @@ check_primary() {
       ;;
     failed)
       # If only a step has failed, clients are still served.
-      [ "$server" != writable ] || set_risk "${failure:+$failure on $me. Check its disk.}"
+      [ "$server" != writable ] || set_risk "${failure:+$failure on $me.}" "Check its disk."
       if [ -z "$risk" ]; then
         explain_failure
         [ -z "$is_full" ] && [ ! -e "$state/handover" ] || show master ""
@@ -62,11 +62,11 @@ check_primary() {
   fi
   [ "$fact_term" = none ] || keep_lease
   # A restart after a crash has removed this file.
-  [ -e "$data/standby.signal" ] || [ -n "$disk_fault" ] || ! is_server_ready || create_file standby.signal || set_risk "$failure on $me. Check its disk."
+  [ -e "$data/standby.signal" ] || [ -n "$disk_fault" ] || ! is_server_ready || create_file standby.signal || set_risk "$failure on $me." "Check its disk."
   update_stored_term
   poll_witness "$acknowledged"
   ! recall lease_error lease-error ||
-    set_risk "$me cannot silence its addresses if it is cut off: $lease_error. Check that nftables works there."
+    set_risk "$me cannot silence its addresses if it is cut off: $lease_error." "Check that nftables works there."
   limit_slot
   write_settings
   [ "$has_our_setting" != f ] || { remove_overrides; disable_broken_override; reload_server; }
@@ -195,27 +195,27 @@ write_barrier() {
 
 # Sets $outage if commits wait, or would wait if there were any.
 explain_commits() {
-  local waits=''
+  local waits='' fix=''
   case "$fact_mode:$commit_level" in synchronous:off | synchronous:local | synchronous:remote_write)
     set_need "Commits don't wait for $peer, because synchronous_commit is $commit_level on $me. Set it to on or remote_apply." ;;
   esac
   if [ -n "$is_mute" ]; then
-    waits="PostgreSQL on $me does not respond. Check the node's load and its disk."
+    waits="PostgreSQL on $me does not respond." fix="Check the node's load and its disk."
   elif [ "$logins" != unknown ]; then
-    waits="PostgreSQL on $me refuses new connections: $silence. Check its log."
+    waits="PostgreSQL on $me refuses new connections: $silence." fix="Check its log."
   elif [ "$fact_advice" = reach_witness ]; then
-    waits="Commits are waiting, because $peer does not respond and the witness has not let $me continue alone. Check that $me reaches the witness on TCP port $term_port, and start $peer."
+    waits="Commits are waiting, because $peer does not respond and the witness has not let $me continue alone." fix="Check that $me reaches the witness on TCP port $term_port, and start $peer."
   elif [ "$fact_advice" = start_or_confirm ]; then
-    waits="Commits are waiting, because $peer does not respond and has not been fenced. Start it, or restore its network. If it is powered off and must stay off, run: bulkhead mscs confirm-off $pair:$peer"
+    waits="Commits are waiting, because $peer does not respond and has not been fenced." fix="Start it, or restore its network. If it is powered off and must stay off, run: bulkhead mscs confirm-off $pair:$peer"
     advise confirmOff "$waits"
   elif [ "$OCF_RESKEY_strict:$fact_awaited" = yes:nobody ]; then
-    waits="Commits are waiting, because strict mode needs the replica on $peer. Bring it back, or remove strict from the fleet file."
+    waits="Commits are waiting, because strict mode needs the replica on $peer." fix="Bring it back, or remove strict from the fleet file."
   elif [ -n "$is_waiting" ]; then
-    waits="Commits on $me are waiting for a replica. ${start_error:-Check the logs of PostgreSQL on both nodes.}"
+    waits="Commits on $me are waiting for a replica.${start_error:+ $start_error}" fix="Check the settings and logs of PostgreSQL on both nodes."
   fi
   lasts outage 400 "${waits:+yes}" || waits=''
-  [ "$stalled" -lt "$stall_limit" ] || waits=$(explain_stall)
-  set_outage "$waits"
+  [ "$stalled" -lt "$stall_limit" ] || waits=$(explain_stall) fix=${disk_fault:+$disk_fix}
+  set_outage "$waits" "${fix:-Check its disk, and the processes of PostgreSQL.}"
 }
 
 # Slots may keep half of the space that would be free without them. PostgreSQL enforces that at checkpoints.

@@ -1,8 +1,8 @@
 # Tells Pacemaker, and through it the admin, what a check has found (docs/internals/pair-internals.md). It decides nothing.
 # State files: shown
 
-# What the admin must do, what could go wrong, and why clients are not served.
-need='' risk='' outage=''
+# The admin's next step, a risk for a takeover, and why clients are not served. The last two have a separate fix.
+need='' risk='' risk_fix='' outage='' outage_fix=''
 # The code of the command that helps, and the message that it belongs to.
 advice='' advised=''
 # What a forced promotion would lose.
@@ -13,8 +13,8 @@ failure=''
 is_unreported=''
 
 set_need() { need=$1; }
-set_risk() { risk=$1; }
-set_outage() { outage=$1; }
+set_risk() { risk=$1 risk_fix=$2; }
+set_outage() { outage=$1 outage_fix=$2; }
 advise() { advice=$1 advised=$2; }
 set_replication() { replication=$1; }
 set_lag() { lag=$1 lag_seconds=$2; }
@@ -28,30 +28,29 @@ log_event() {
 show() {
   local shown
   recall shown "shown-$1" && [ "$shown" = "=$2" ] && return
-  if [ -n "$2" ]; then
-    timeout 5 attrd_updater --name "$1-$instance" --update "$(printf '%.700s' "$2" | tr -c '[:print:]' '?')"
-  else
-    timeout 5 attrd_updater --name "$1-$instance" --delete
-  fi >/dev/null 2>&1 && remember "shown-$1" "=$2" || is_unreported=yes
+  write_attribute "$1-$instance" "$2" && remember "shown-$1" "=$2" || is_unreported=yes
+}
+
+# show_with_fix KIND CAUSE FIX: the fix goes first, so that no reader finds the cause without it.
+show_with_fix() {
+  [ -z "$2" ] && [ ! -e "$state/shown-bulkhead-fix-$1" ] || show "bulkhead-fix-$1" "${2:+$3}"
+  show "bulkhead-$1" "$2"
 }
 
 forget_shown() { rm -f "$state"/shown-*; }
 
-fail() {
-  failure=$*
-  return 1
-}
+fail() { failure=$*; return 1; }
 
 # Publishes the result of a check. After a change of roles, it lets Pacemaker finish starting the group first.
 report() {
-  local patience score note older previous declared_error
+  local patience score note older previous declared_error fix
   publish
   has_role_settled || return 0
   # A server that is full has answered, so waiting would prove nothing more.
   case "$silence" in *'too many clients'*) patience=0 ;; *) patience=$tolerance ;; esac
   [ -z "$silence" ] || [ -n "$disk_fault" ] || [ "$server" = recovering ] || ! has_been_silent "$patience" || explain_silence
   test_memory
-  [ -z "$is_memory_full" ] || risk="$HA_RSCTMP on $me is full, so a takeover can fail. Free up space there."
+  [ -z "$is_memory_full" ] || set_risk "$HA_RSCTMP on $me is full, so a takeover can fail." "Free up space there."
   # Both nodes use the same score, so that only Pacemaker's own preferences move the primary. The winner of a term has a
   # higher one, because a former primary that was not fenced can return with its role.
   case "$arbiter:$role:$standing" in witness:primary:sole | witness:primary:forced) score=2000 ;; *) score=1000 ;; esac
@@ -62,10 +61,11 @@ report() {
   case "$advised" in '') advice=none ;; "$need" | "$outage") ;; *) advice=none ;; esac
   [ -n "$need$outage" ] || advice=''
   show bulkhead-advice "$advice"
-  show bulkhead-outage "$outage"
-  show bulkhead-risk "$risk"
+  show_with_fix outage "$outage" "$outage_fix"
+  show_with_fix risk "$risk" "$risk_fix"
   recall declared_error declared-error
-  show bulkhead-start-error "${start_error:-$declared_error}"
+  [ -z "$start_error" ] && recall fix declared-fix || fix="Correct them."
+  show_with_fix start-error "${start_error:-$declared_error}" "$fix"
   [ -z "$following" ] && [ ! -e "$state/shown-bulkhead-following" ] && ! has_source || show bulkhead-following "$following"
   show bulkhead-replication "$replication"
   show bulkhead-lag "$lag"
@@ -90,8 +90,8 @@ report() {
 explain_silence() {
   risk="PostgreSQL on $me cannot be checked: $silence."
   case "$silence" in
-    *'database "postgres" does not exist'*) risk="$risk Run this as postgres on the primary: createdb -p $OCF_RESKEY_port postgres" ;;
-    *) risk="$risk The user postgres needs a free connection, and a local entry in pg_hba.conf without a password." ;;
+    *'database "postgres" does not exist'*) risk_fix="Run this as postgres on the primary: createdb -p $OCF_RESKEY_port postgres" ;;
+    *) risk_fix="The user postgres needs a free connection, and a local entry in pg_hba.conf without a password." ;;
   esac
 }
 
@@ -110,14 +110,14 @@ explain_hang() {
   if [ "$logins" != unknown ]; then
     echo "PostgreSQL refuses new connections: $silence"
   elif [ -e "$state/handover" ]; then
-    explain_stall | sed 's/\. .*//'
+    explain_stall | sed 's/\.$//'
   else
     echo "PostgreSQL runs but does not answer"
   fi
 }
 
 explain_unstartable() {
-  if [ -n "$unusable" ]; then need=$unusable; elif [ -n "$is_full" ]; then need=$(full_disk); else need=$start_error; fi
+  if [ -n "$unusable" ]; then need=$unusable; elif [ -n "$is_full" ]; then need=$(full_disk); else need=${start_error:+$start_error Correct them.}; fi
 }
 
 # Sets $need if only an admin can give this node the right to be promoted.

@@ -1,10 +1,12 @@
 # At rest, the node's agent observes the server and the witness, and the check only reads its confirmation
 # (docs/internals/decisions/0025). The other side of these files is rest-watcher.ts in agents/postgresql.
-# State files: checked expected
+# State files: checked expected finished layout proof
 
 confirmation=${HA_RSCTMP%/*}/bulkhead/unchanged-$instance
 # An older confirmation is ignored, in hundredths of a second.
 max_confirmation_age=50
+# The major version of the programs.
+major=''
 
 # Exits with the last result, unless something has changed.
 repeat_result() {
@@ -91,3 +93,29 @@ rest_if_settled() {
   while read -r file; do set -- "$@" "$file"; done <"$state/watched"
   begin_rest "$@" && note_check
 }
+
+# The guard and the node's agent notice from this time that the checks hang.
+note_finished_check() {
+  read_clock
+  remember finished "$now"
+}
+
+# The primary has admitted a new connection, and its check has reported whether commits wait (src/servers/primary-proof.ts).
+note_proof() {
+  read_clock
+  remember proof "$now"
+}
+
+# Spares each check the search in layout.sh.
+save_layout() {
+  printf '%s\n' "$data" "$config" "$programs" "$major" >"$state/layout" || note_failed_write
+}
+
+recall_layout() {
+  local saved_data='' saved_config='' saved_programs=''
+  { read -r saved_data; read -r saved_config; read -r saved_programs; read -r major; } <"$state/layout"
+  use_server "$saved_data" "$saved_config" "$saved_programs"
+}
+
+forget_layout() { forget layout; }
+set_major() { major=$1; }

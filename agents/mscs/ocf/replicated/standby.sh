@@ -145,19 +145,19 @@ explain_replay() {
   # The last record can be incomplete. A stopped process also appears to wait for WAL.
   case "$replay_wait" in *:RecoveryWalStream | *:RecoveryRetrieveRetryInterval) [ -z "$stuck_at" ] || is_replay_stopped || stuck_at='' ;; esac
   if [ "$is_paused" = t ]; then
-    set_risk "Replay is paused on $me. Run this there: SELECT pg_wal_replay_resume()."
+    set_risk "Replay is paused on $me." "Run this there: SELECT pg_wal_replay_resume()."
   elif [ "$apply_delay" != 0 ]; then
-    set_risk "Replay on $me is delayed by $apply_delay. Set recovery_min_apply_delay to 0."
+    set_risk "Replay on $me is delayed by $apply_delay." "Set recovery_min_apply_delay to 0."
   elif lasts replay "$tolerance" "$stuck_at"; then
     case "$replay_wait" in
       Lock:* | Buffer*:* | *:RecoveryConflict*)
-        set_risk "Replay on $me is blocked by a query. Cancel that query, or lower max_standby_streaming_delay." ;;
-      *) ! has_lasted replay 500 || set_risk "Replay on $me makes no progress. Check its disk and its log." ;;
+        set_risk "Replay on $me is blocked by a query." "Cancel that query, or lower max_standby_streaming_delay." ;;
+      *) ! has_lasted replay 500 || set_risk "Replay on $me makes no progress." "Check its disk and its log." ;;
     esac
   fi
   [ -z "$risk" ] || { set_replay held; forget replay-sample; return; }
   ! is_replay_too_slow ||
-    set_risk "$me would need longer to replay its WAL than a takeover may take. Check its disk and its load, or raise pendingTimeoutS."
+    set_risk "$me would need longer to replay its WAL than a takeover may take." "Check its disk and its load, or raise pendingTimeoutS."
 }
 
 # Every 5 s, it measures the speed of a replay that is at least one segment behind.

@@ -26,7 +26,7 @@ check_settings() {
     [ -s "$state/last-good.conf" ] || save_good_settings "error IS NULL"
     if setting port "$state/last-good.conf" >/dev/null 2>&1; then remember_flag fallback; else forget fallback; fi
   fi
-  start_error=${cause:+"PostgreSQL cannot start with the saved settings of $me: $cause. Correct them."}
+  start_error=${cause:+"PostgreSQL cannot start with the saved settings of $me: $cause."}
   remember start-error "$start_error"
 }
 

@@ -1,5 +1,5 @@
 # The witness's term, which decides the node that continues when the two lose contact (docs/internals/decisions/0024).
-# State files: answer reported since-poll since-revoked term
+# State files: answer reported since-poll since-revoked term vote vote-repeated
 
 arbiter=${OCF_RESKEY_CRM_meta_bulkhead_arbiter:-fencing}
 # The pair's certificate, its key and the CA certificate.
@@ -132,4 +132,26 @@ explain_witness() {
   witness=''
   [ "$arbiter" = witness ] || return 0
   if can_win_term; then witness=ready; elif [ "$answer" = silent ]; then witness=silent; else witness=waiting; fi
+}
+
+# Asks for the witness's vote in a split, by the facts of the last decision. corosync-qdevice looks for the file (corosync/write-conf.ts).
+update_vote() {
+  local last_vote='done'
+  [ ! -e "$state/vote" ] || last_vote=eligible
+  decide vote
+  case "$last_vote:$decision" in
+    eligible:done) forget vote ;;
+    done:eligible) remember_flag vote ;;
+  esac
+  # corosync-qdevice normally looks only when the membership changes, which is before a replica takes over.
+  case "$fact_peer" in
+    absent | unknown) [ "$decision" = "$last_vote" ] || { remember_flag vote-repeated; in_background set_vote_mode on; } ;;
+    *) [ ! -e "$state/vote-repeated" ] || { set_vote_mode sync && forget vote-repeated; } ;;
+  esac
+}
+
+# An adopted cluster keeps its own heuristics.
+set_vote_mode() {
+  grep -q 'exec_data: .*bulkhead' "$corosync_conf" || return 0
+  timeout 5 corosync-cmapctl -s quorum.device.heuristics.mode str "$1" || { log_event "cannot ask for the witness's vote"; return 1; }
 }

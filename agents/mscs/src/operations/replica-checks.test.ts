@@ -49,10 +49,10 @@ it.each([
   ["risk", "done"],
   ["start-error", "failed"],
 ])("refuses a move for a %s, and the check for a restart is %s", async (kind, state) => {
-  const { input, move } = pairWith({ [kind]: "The cause." });
+  const { input, move } = pairWith({ [kind]: "The cause.", [`fix-${kind}`]: "The fix." });
   expect(await move?.progress?.(before)).toEqual({
     state: "failed",
-    message: "Nothing was stopped, because sql/db on db-2 cannot take over. The cause",
+    message: "Nothing was stopped, because sql/db on db-2 cannot take over. The cause. The fix",
     isFinal: true,
   });
   expect(await restartChecks(input)[0]?.progress?.(before)).toMatchObject({ state });

@@ -1,4 +1,5 @@
 /** Has the resource agents of replicated PostgreSQL check their nodes, just before a command stops a primary. */
+import { withoutPeriod } from "@bulkhead/core/fleet";
 import {
   type ClusterView,
   dependentGroups,
@@ -71,8 +72,10 @@ function checkSteps(
           };
         for (const kind of kinds) {
           const cause = await actions.reported(id, node, kind);
-          const message = `Nothing was stopped, because ${subject} cannot ${ability}. ${cause.replace(/\.$/, "")}`;
-          if (cause !== "") return { state: "failed", message, isFinal: true };
+          if (cause === "") continue;
+          const fault = `${cause} ${await actions.reported(id, node, `fix-${kind}`)}`.trim();
+          const message = `Nothing was stopped, because ${subject} cannot ${ability}. ${withoutPeriod(fault)}`;
+          return { state: "failed", message, isFinal: true };
         }
         return { state: "done", message: `${subject} can ${ability}` };
       },

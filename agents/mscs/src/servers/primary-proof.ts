@@ -1,4 +1,4 @@
-/** Reads when the check of a replicated primary has last logged in and reported (ocf/replicated/check-times.sh). */
+/** Reads when the check of a replicated primary has last logged in and reported (ocf/replicated/rest.sh). */
 import { readFileSync } from "node:fs";
 import { uptime } from "node:os";
 

@@ -6,6 +6,7 @@ import {
   instanceOn,
   type MscsPolicy,
   type RedisServer,
+  type ReportedFault,
   redisField,
   redisLink,
   redisOutage,
@@ -112,14 +113,17 @@ export class RedisWatch {
     const shown = this.#instanceOf(server);
     if (shown?.replication !== replication)
       await actions.report(server.id, "replication", replication ?? null);
-    if (shown?.outage !== outage) return actions.report(server.id, "outage", outage ?? null);
+    if (shown?.outage !== outage?.cause) {
+      await actions.report(server.id, "fix-outage", outage?.fix ?? null);
+      return actions.report(server.id, "outage", outage?.cause ?? null);
+    }
     if (role !== "primary" || this.#checked.has(server.id)) return;
     this.#checked.add(server.id);
     onStatus();
   }
 
   /** It connects from the group's address, because protected mode admits loopback. */
-  async #outageOf(server: RedisServer, found: string | undefined): Promise<string | undefined> {
+  async #outageOf(server: RedisServer, found: string | undefined): Promise<ReportedFault | undefined> {
     const port = Number(found ?? server.parameters["port"] ?? 6379);
     if (!(Number.isInteger(port) && port > 0 && port < 65_536)) return undefined;
     for (const host of server.addresses) {

@@ -2,12 +2,6 @@
 import { midSentence, type WrittenFix } from "../fixes/fix.ts";
 import { describeAction, type FixAction } from "../fixes/fix-action.ts";
 
-/** Splits a resource agent's message after its first sentence. Neither part has its final period. */
-export function causeAndFix(message: string): { cause: string; fix: string | null } {
-  const [cause = "", ...rest] = message.replace(/\.$/, "").split(". ");
-  return { cause, fix: rest.join(". ") || null };
-}
-
 /** A message from a node or a stored job, with exactly these buttons, whatever it quotes. */
 export function withActions(message: string, actions: FixAction[]): WrittenFix {
   if (actions.length === 0) return { fix: message };

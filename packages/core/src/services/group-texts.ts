@@ -1,14 +1,14 @@
 /** The reasons and fixes of a group's states. */
 import { type Fix, fixTo, fixWith } from "../fixes/fix.ts";
 import type { FixAction } from "../fixes/fix-action.ts";
-import { defineMessages, formatList, outputText } from "../fleet/index.ts";
+import { defineMessages, formatList, outputText, withoutPeriod } from "../fleet/index.ts";
 import { type MissingPrimary, missingPrimaryText } from "../mscs/checks/takeover.ts";
 import type { FailoverRecord } from "../mscs/history/failovers.ts";
+import type { ReportedFault } from "../mscs/live/instances.ts";
 import { lagText, placeOf } from "../mscs/live/instances.ts";
 import { replicaFix } from "../mscs/live/replica-fix.ts";
 import { trialFix } from "../mscs/live/trials.ts";
 import type { GroupView, InstanceView, ResourceView } from "../mscs/live/view.ts";
-import { causeAndFix } from "../released/messages.ts";
 import { detailOf } from "./nodes.ts";
 import { type NodeVerdict, serviceId } from "./service.ts";
 import { explain, phrase } from "./status.ts";
@@ -38,11 +38,13 @@ export const say = defineMessages({
       "nothing checks it while the pair is in maintenance",
       fixWith`When the work is done, ${{ kind: "pair", verb: "maintenanceOff", cluster }}.`,
     ),
-  stalled: ({ pair, seen }: SeenGroup, resource: ResourceView, outage: string) => {
-    const { cause, fix } = causeAndFix(outage);
+  stalled: ({ pair, seen }: SeenGroup, resource: ResourceView, { cause, fix }: ReportedFault) => {
     const from = resource.instances?.filter(({ role }) => role === "primary") ?? [];
     const source = { cluster: pair, group: seen.name, from };
-    return explain(`${resource.name} has stalled. ${cause}`, fix && replicaFix(fix, source, resource));
+    return explain(
+      `${resource.name} has stalled. ${withoutPeriod(cause)}`,
+      fix === undefined ? null : replicaFix(fix, source, resource),
+    );
   },
   "partly-failed": (group: SeenGroup) =>
     explain(`${partlyRunning(group.seen)}, but ${failureText(group.failed)}`, clearFix(group)),

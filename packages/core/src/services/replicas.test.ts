@@ -83,9 +83,20 @@ function service(view: ClusterView, name = "sql") {
 
 describe("a running primary", () => {
   it("is down while its commits wait", () => {
-    const view = viewOf(replicatedGroup({ ...primary, outage: "Commits are waiting. Check db-2." }, replica));
+    const view = viewOf(
+      replicatedGroup({ ...primary, outage: "Commits are waiting.", outageFix: "Check db-2." }, replica),
+    );
     expect(service(view)).toMatchObject({ state: "down", cause: "stalled", fix: "Check db-2." });
     expect(protection(view).isProtected).toBe(false);
+  });
+
+  it("is down with the whole message of a resource agent that gives no separate fix", () => {
+    const outage = "Commits are waiting. Check db-2";
+    expect(service(viewOf(replicatedGroup({ ...primary, outage: `${outage}.` }, replica)))).toMatchObject({
+      state: "down",
+      cause: "stalled",
+      reason: expect.stringContaining(outage),
+    });
   });
 
   it("without a free connection fails new clients, on a shared disk too, unlike a replica", () => {
@@ -100,7 +111,9 @@ describe("a running primary", () => {
   });
 
   it.each(["risk", "startError"])("with a %s is not protected, but can hand over", (kind) => {
-    const view = viewOf(replicatedGroup({ ...primary, [kind]: "It has a fault. Fix it." }, replica));
+    const view = viewOf(
+      replicatedGroup({ ...primary, [kind]: "It has a fault.", [`${kind}Fix`]: "Fix it." }, replica),
+    );
     expect(protection(view).isProtected).toBe(false);
     expect(protection(view).why[0]).toBe("sql/db: It has a fault. Fix it");
     expect([service(view).state, refusal(view)]).toEqual(["up", null]);
@@ -117,9 +130,9 @@ describe("a replica", () => {
     [{ ...staleReplica, replication: "disconnected" }, "is not connected to the primary"],
     [{ ...staleReplica, replication: "catching-up" }, "is catching up"],
     [{ ...replica, replication: "asynchronous", lagS: 30 }, "is 30 s behind"],
-    [{ ...replica, risk: "Replay is paused. Resume it." }, "is not ready. Replay is paused"],
+    [{ ...replica, risk: "Replay is paused.", riskFix: "Resume it." }, "is not ready. Replay is paused"],
     [
-      { ...replica, startError: "pg_hba.conf is invalid. Correct it." },
+      { ...replica, startError: "pg_hba.conf is invalid.", startErrorFix: "Correct it." },
       "is not ready. pg_hba.conf is invalid",
     ],
   ] as const)("like %j protects nothing, and takes no move or drain", (instance, predicate) => {

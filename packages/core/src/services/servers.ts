@@ -1,22 +1,20 @@
 /** Decides whether the resources of a group, which Pacemaker shows as online, get their work done. */
 
-import { defineMessages, outputText } from "../fleet/index.ts";
+import { defineMessages, outputText, withoutPeriod, withPeriod } from "../fleet/index.ts";
 import { servingNodes } from "../mscs/live/instances.ts";
 import type { GroupView, ResourceView, ServerObservation } from "../mscs/live/view.ts";
 import { isServer } from "../mscs/resources/types.ts";
 import type { MscsGroup } from "../mscs/types.ts";
 import { probesOf } from "../probes/index.ts";
-import { causeAndFix } from "../released/messages.ts";
 import { established } from "./pair-node.ts";
 import { type Status, serviceStates } from "./service.ts";
 import { down, explain, partlyDown, unknown } from "./status.ts";
 
 /** A resource on one node. `text` is what its agent has observed. */
-type Server = { name: string; node: string; text: string };
+type Server = { name: string; node: string; text: string; fix: string | null };
 
-function withAdvice(what: string, text: string) {
-  const { cause, fix } = causeAndFix(text);
-  return explain(`${what}. ${cause}`, fix && `${fix}.`);
+function withAdvice(what: string, { text, fix }: Server) {
+  return explain(`${what}. ${withoutPeriod(text)}`, fix && withPeriod(fix));
 }
 
 const logFix = (name: string, node: string): string => `If this lasts, check the log of ${name} on ${node}.`;
@@ -24,8 +22,8 @@ const logFix = (name: string, node: string): string => `If this lasts, check the
 const say = defineMessages({
   unreported: (name: string, node: string) =>
     explain(`the agent on ${node} has not reported on the probe of ${name}`),
-  outage: ({ name, node, text }: Server) => withAdvice(`${name} on ${node} has stalled`, text),
-  impairment: ({ name, node, text }: Server) => withAdvice(`${name} on ${node} works only in part`, text),
+  outage: (server: Server) => withAdvice(`${server.name} on ${server.node} has stalled`, server),
+  impairment: (server: Server) => withAdvice(`${server.name} on ${server.node} works only in part`, server),
   unaccepted: ({ name, node, text }: Server) =>
     explain(
       `${name} on ${node} is running, but ${text}`,
@@ -80,11 +78,16 @@ export function serversStatus(group: MscsGroup, seen: GroupView): Status | null 
 
 function statusOf(
   { name, failCount }: ResourceView,
-  { node, kind, text }: ServerObservation,
+  { node, kind, text, fix }: ServerObservation,
   fail: typeof down,
 ): Status | null {
   if (kind === "passing") return null;
-  const message = say(kind, { name, node, text: outputText(text) });
+  const message = say(kind, {
+    name,
+    node,
+    text: outputText(text),
+    fix: fix === undefined ? null : outputText(fix),
+  });
   if (kind === "outage" || kind === "unaccepted") return fail("stalled", message);
   if (kind === "impairment") return partlyDown("impaired", message);
   if (kind === "failing") return fail("probe-failing", message);

@@ -33,7 +33,7 @@ const shortHoldTokenMs = 5_000;
 /** qnetd accepts no heartbeat interval above 120 s. */
 const witnessTimeoutMaxMs = 120_000;
 
-/** In a split, the witness prefers the node on which this succeeds. The resource agent writes the file (ocf/replicated/vote.sh). */
+/** In a split, the witness prefers the node on which this succeeds. The resource agent writes the file (ocf/replicated/term.sh). */
 const voteForData = nested("heuristics", [
   "mode: sync",
   // Only while the resource agent has set the mode to `on`.

@@ -91,6 +91,9 @@ describe.skipIf(!hasTools)("a group with clones", () => {
       "bulkhead-replication-sql.db": "asynchronous",
       "bulkhead-lag-sql.db": "4000000",
       "bulkhead-lag-seconds-sql.db": "soon",
+      "bulkhead-risk-sql.db": "It lags. A lot.",
+      "bulkhead-fix-risk-sql.db": "Check its disk.",
+      "bulkhead-fix-outage-sql.db": "A fix without a cause is ignored.",
     };
     await withPair(reported, async (step) => {
       const view = await step();
@@ -102,6 +105,8 @@ describe.skipIf(!hasTools)("a group with clones", () => {
         canBePromoted: true,
         replication: "asynchronous",
         lagBytes: 4_000_000,
+        risk: "It lags. A lot.",
+        riskFix: "Check its disk.",
       });
       expect(view.groups[1]).toMatchObject({
         name: "web-clone",

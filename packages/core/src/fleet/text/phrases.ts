@@ -11,6 +11,10 @@ export function withPeriod(text: string): string {
   return text.endsWith(".") ? text : `${text}.`;
 }
 
+export function withoutPeriod(text: string): string {
+  return text.endsWith(".") ? text.slice(0, -1) : text;
+}
+
 /** Capitalizes the text and adds a final period. */
 export function sentence(text: string): string {
   return withPeriod(`${text.charAt(0).toUpperCase()}${text.slice(1)}`);

@@ -4,7 +4,7 @@ import { fixWith } from "../../fixes/fix.ts";
 import { defineMessages, type Message, render, serviceId, termPort } from "../../fleet/index.ts";
 import { gapKeys } from "../../released/gap-keys.ts";
 import { usesWitnessTerm } from "../fencing/needs.ts";
-import { riskOf } from "../live/instances.ts";
+import { faultText, type ReportedFault, riskOf } from "../live/instances.ts";
 import { withoutTrials } from "../live/trials.ts";
 import type { ClusterView, GroupView } from "../live/view.ts";
 import type { MscsGroup, MscsPolicy } from "../types.ts";
@@ -141,8 +141,12 @@ function primaryGaps({ name: group, resources }: GroupView): PairFinding[] {
   return resources.flatMap(({ name, instances = [] }) => {
     const primary = instances.find(({ role }) => role === "primary");
     const risk = primary && riskOf(primary);
-    const gap = (said: string) => fault(`primary ${group} ${name}`, say("at-risk", group, name, said));
-    return [...(risk ? [gap(risk)] : []), ...(primary?.outage ? [consequence(gap(primary.outage))] : [])];
+    const gap = (said: ReportedFault) =>
+      fault(`primary ${group} ${name}`, say("at-risk", group, name, faultText(said)));
+    return [
+      ...(risk ? [gap(risk)] : []),
+      ...(primary?.outage ? [consequence(gap({ cause: primary.outage, fix: primary.outageFix }))] : []),
+    ];
   });
 }
 

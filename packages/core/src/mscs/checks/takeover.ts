@@ -2,9 +2,8 @@
 
 import type { FindingText } from "../../fixes/finding.ts";
 import { fixWith, type WrittenFix } from "../../fixes/fix.ts";
-import { defineMessages, type Message, outputText } from "../../fleet/index.ts";
-import { causeAndFix } from "../../released/messages.ts";
-import { instanceOn, isLagging, lagText, riskOf } from "../live/instances.ts";
+import { defineMessages, type Message, outputText, withoutPeriod } from "../../fleet/index.ts";
+import { instanceOn, isLagging, lagText, type ReportedFault, riskOf } from "../live/instances.ts";
 import { replicaFix } from "../live/replica-fix.ts";
 import type { GroupView, InstanceView, ResourceView } from "../live/view.ts";
 
@@ -46,7 +45,7 @@ function copyText(copy: Copy, predicate: string, usual: WrittenFix = { fix: logF
   const { fix, repair } = needs === undefined ? usual : replicaFix(needs, source, copy.resource);
   return {
     message: `${copyName(copy)} ${predicate}`,
-    fix: fix.replace(/\.$/, ""),
+    fix: withoutPeriod(fix),
     ...(repair && { repair }),
   };
 }
@@ -65,10 +64,10 @@ const say = defineMessages({
   pending: (copy: Copy) => copyText(copy, "is starting or stopping", waitFix),
   offline: (copy: Copy) => copyText(copy, "is not running"),
   unreachable: (copy: Copy) => copyText(copy, "is unreachable"),
-  "at-risk": (copy: Copy, risk: string) => {
-    const { cause, fix } = causeAndFix(risk);
-    return { message: `${copyName(copy)} is not ready. ${cause}`, fix: fix ?? logFix(copy) };
-  },
+  "at-risk": (copy: Copy, { cause, fix }: ReportedFault) => ({
+    message: `${copyName(copy)} is not ready. ${withoutPeriod(cause)}`,
+    fix: fix === undefined ? logFix(copy) : withoutPeriod(fix),
+  }),
   "cannot-catch-up": (copy: Copy) => copyText(copy, "cannot catch up"),
   disconnected: (copy: Copy) => copyText(copy, "is not connected to the primary"),
   behind: (copy: Copy) => {

@@ -140,6 +140,8 @@ function reportedBy({ attributes }: CrmMonNode, id: string): Reported {
   const following = followingStates.find((state) => state === text("following"));
   const advice = replicaAdvice.find((verb) => verb === text("advice"));
   const [lagBytes, lagS, needs, note] = [number("lag"), number("lag-seconds"), text("needs"), text("note")];
+  const [risk, startError, outage] = ["risk", "start-error", "outage"].map(text);
+  const [riskFix, startErrorFix, outageFix] = ["fix-risk", "fix-start-error", "fix-outage"].map(text);
   return {
     ...(replication && { replication }),
     ...(following && { following }),
@@ -148,9 +150,9 @@ function reportedBy({ attributes }: CrmMonNode, id: string): Reported {
     ...(lagS !== null && { lagS }),
     ...(advice && { advice }),
     ...(needs !== "" && { needs }),
-    ...(text("risk") !== "" && { risk: text("risk") }),
-    ...(text("start-error") !== "" && { startError: text("start-error") }),
-    ...(text("outage") !== "" && { outage: text("outage") }),
+    ...(risk && { risk, ...(riskFix && { riskFix }) }),
+    ...(startError && { startError, ...(startErrorFix && { startErrorFix }) }),
+    ...(outage && { outage, ...(outageFix && { outageFix }) }),
     ...(text("loss") !== "" && { loss: text("loss") }),
     ...(note !== "" && { note }),
   };

@@ -42,14 +42,35 @@ export function lagText({ lagBytes = 0, lagS = 0 }: InstanceView): string | null
   return lagS === 0 ? bytes(lagBytes) : `${bytes(lagBytes)} (${time})`;
 }
 
-/** Why the instance ends its pair's protection, with the fix. */
-export function riskOf({ risk, startError }: InstanceView): string | undefined {
-  return [risk, startError].filter(Boolean).join(" ") || undefined;
+/** A fault as a resource agent reports it. */
+export interface ReportedFault {
+  cause: string;
+  fix: string | undefined;
+}
+
+function faultOf(cause: string | undefined, fix: string | undefined): ReportedFault | undefined {
+  return cause === undefined ? undefined : { cause, fix };
+}
+
+export function faultText({ cause, fix }: ReportedFault): string {
+  return fix === undefined ? cause : `${cause} ${fix}`;
+}
+
+/** Why the instance ends its pair's protection. */
+export function riskOf({
+  risk,
+  riskFix,
+  startError,
+  startErrorFix,
+}: InstanceView): ReportedFault | undefined {
+  const [first, second] = [faultOf(risk, riskFix), faultOf(startError, startErrorFix)];
+  return first && second ? { ...second, cause: `${faultText(first)} ${second.cause}` } : (first ?? second);
 }
 
 /** Why the resource does not serve its clients, although its primary is online. */
-export function outageOf({ state, instances }: ResourceView): string | undefined {
-  return state === "online" ? instances?.find(({ role }) => role === "primary")?.outage : undefined;
+export function outageOf({ state, instances }: ResourceView): ReportedFault | undefined {
+  const primary = state === "online" ? instances?.find(({ role }) => role === "primary") : undefined;
+  return faultOf(primary?.outage, primary?.outageFix);
 }
 
 /** Whether the PostgreSQL server that clients use has refused its own check for lack of connections. */
@@ -59,8 +80,18 @@ export function isOutOfConnections({ warning, instances }: ResourceView): boolea
 }
 
 /** Everything that the resource agent has to say about the instance, worst first. */
-export function instanceMessages({ outage, needs, risk, startError, loss, note }: InstanceView): string[] {
-  return [...new Set([outage, needs, risk, startError, loss, note].flatMap((text) => text ?? []))];
+export function instanceMessages(instance: InstanceView): string[] {
+  const { outage, outageFix, needs, risk, riskFix, startError, startErrorFix, loss, note } = instance;
+  const withFix = (cause?: string, fix?: string) => cause && faultText({ cause, fix });
+  const messages = [
+    withFix(outage, outageFix),
+    needs,
+    withFix(risk, riskFix),
+    withFix(startError, startErrorFix),
+    loss,
+    note,
+  ];
+  return [...new Set(messages.flatMap((text) => text ?? []))];
 }
 
 /** A replica may be this far behind under normal load. */

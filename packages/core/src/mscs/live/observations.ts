@@ -17,8 +17,10 @@ const attributeKinds = ["outage", "impairment"] as const;
 export function attributeObservations({ nodes }: CrmMonData, id: string): ServerObservation[] {
   return nodes.flatMap(({ name: node, attributes }) =>
     attributeKinds.flatMap((kind) => {
-      const text = attributes[`bulkhead-${kind}-${id}`]?.trim().slice(0, 2000);
-      return text ? [{ node, kind, text }] : [];
+      const [text, fix] = [kind, `fix-${kind}`].map((name) =>
+        attributes[`bulkhead-${name}-${id}`]?.trim().slice(0, 2000),
+      );
+      return text ? [{ node, kind, text, ...(fix && { fix }) }] : [];
     }),
   );
 }

@@ -44,12 +44,16 @@ const instanceView = z.object({
   needs: sentence.exactOptional(),
   /** The command that `needs` or `outage` recommends. Absent from agents up to 0.4. */
   advice: name.exactOptional(),
-  /** Why a takeover cannot be relied on, although the instance is running. This and the next two end with the fix. */
+  /** Why a takeover cannot be relied on, although the instance is running. */
   risk: sentence.exactOptional(),
+  /** The fix for `risk`. Like the other fixes, it is absent if the resource agent has put it into the cause. */
+  riskFix: sentence.exactOptional(),
   /** Why it could not start again. */
   startError: sentence.exactOptional(),
+  startErrorFix: sentence.exactOptional(),
   /** Why a running primary does not serve its clients. */
   outage: sentence.exactOptional(),
+  outageFix: sentence.exactOptional(),
   /** The data that a forced promotion would lose. Only while there is no primary. */
   loss: sentence.exactOptional(),
   /** A warning that doesn't affect its service. */
@@ -59,7 +63,7 @@ export type InstanceView = z.infer<typeof instanceView>;
 
 /**
  * A node's own observation of a running resource, in addition to Pacemaker's checks.
- * - `outage`, `impairment`: its resource agent says that all or some clients fail. The text ends with the fix.
+ * - `outage`, `impairment`: its resource agent says that all or some clients fail. It can give a `fix`.
  * - `unaccepted`: its server accepts no connections. `unwatched`: the agent cannot check that.
  * - `passing`, `failing`: the verdict of its probes. `unable`: one cannot run.
  * - `starting`: they have not passed since its start. `on-trial`: they have not passed since they were changed.
@@ -80,6 +84,7 @@ const observation = z.object({
     "unproven",
   ]),
   text: programOutput,
+  fix: programOutput.exactOptional(),
 });
 export type ServerObservation = z.infer<typeof observation>;
 

@@ -1,5 +1,6 @@
 /** Judges the answers of a replicated Redis server. Its stock resource agent checks neither its clients' access nor its replica's link. */
 import { defineMessages, type Message } from "../../fleet/index.ts";
+import type { ReportedFault } from "../live/instances.ts";
 import type { InstanceView } from "../live/view.ts";
 import { redisAgent } from "../resources/ocf.ts";
 import { hasPrimary, isCloned } from "../resources/runs.ts";
@@ -17,12 +18,16 @@ export interface RedisServer extends GroupServer {
 export type RedisAnswer = { reply: string } | { failure: "refused" | "timeout" | "other" };
 
 const say = defineMessages({
-  refused: (address: string) =>
-    `It refuses connections to ${address}. Add "bind * -::*" to redis.conf on both nodes, and restart the resource`,
-  protected: () =>
-    "It refuses clients in protected mode. Set requirepass and masterauth in redis.conf on both nodes, and restart the resource",
-  timeout: (address: string) => `It does not answer on ${address}. Check its log`,
-  error: (code: string) => `It answers clients with the error ${code}. Check its log`,
+  refused: (address: string) => ({
+    cause: `It refuses connections to ${address}.`,
+    fix: 'Add "bind * -::*" to redis.conf on both nodes, and restart the resource.',
+  }),
+  protected: () => ({
+    cause: "It refuses clients in protected mode.",
+    fix: "Set requirepass and masterauth in redis.conf on both nodes, and restart the resource.",
+  }),
+  timeout: (address: string) => ({ cause: `It does not answer on ${address}.`, fix: "Check its log." }),
+  error: (code: string) => ({ cause: `It answers clients with the error ${code}.`, fix: "Check its log." }),
 });
 
 export function redisServers(policy: MscsPolicy): RedisServer[] {
@@ -49,7 +54,7 @@ export function redisLink(info: RedisAnswer): NonNullable<InstanceView["replicat
 const loginErrors = ["NOAUTH", "NOPERM", "WRONGPASS"];
 
 /** Null unless the answer to PING shows that clients fail. A port with TLS closes the connection, which shows nothing. */
-export function redisOutage(ping: RedisAnswer, address: string): Message | null {
+export function redisOutage(ping: RedisAnswer, address: string): Message<ReportedFault> | null {
   if ("failure" in ping) return ping.failure === "other" ? null : say(ping.failure, address);
   const codes = [...ping.reply.matchAll(/^-([A-Z]+)/gm)].map(([, code = ""]) => code);
   const code = codes.find((each) => !loginErrors.includes(each));
