@@ -28,7 +28,7 @@ export type Execute = (
 /**
  * Far larger than any pair's CIB (11 kB measured). Keeps a runaway tool from exhausting the agent's memory.
  */
-const outputLimitBytes = 8 * 1024 * 1024;
+export const outputLimitBytes = 8 * 1024 * 1024;
 /** The PATH for all programs, regardless of the caller's environment. */
 export const searchPath: readonly string[] = [
   "/usr/local/sbin",

@@ -2,16 +2,15 @@
  * Starts hooks. Under systemd each gets a transient unit, because the agent's sandbox hides home directories and /tmp and makes
  * most of the file system read-only. The unit also enforces the time limit if the agent is gone.
  */
-import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorText } from "@bulkhead/core/fleet";
 import type { HookRun } from "@bulkhead/core/wlbs";
 import { type Account, findAccount } from "./accounts.ts";
 import { openOutputPipe } from "./output-pipe.ts";
-import { runCommand } from "./run-program.ts";
+import { programEnvironment, runCommand, runProgram } from "./run-program.ts";
 import { runScript, scriptEnvironment } from "./run-script.ts";
-import { serviceDirectory, shellWords } from "./transient-unit.ts";
+import { serviceDirectory, shellWords, startUnit, type TransientUnit } from "./transient-unit.ts";
 
 interface HookControl {
   /** Kills the hook with its children. */
@@ -101,15 +100,17 @@ async function runInUnit(run: HookRun, signal: AbortSignal, output: string): Pro
   const unit = `${unitPrefix}${randomBytes(6).toString("hex")}.service`;
   const kill = (): void => void systemctl("kill", "--signal=KILL", unit);
   signal.addEventListener("abort", kill);
-  const startProblem = await new Promise<string | null>((resolve) => {
-    const options = { timeout: run.timeoutMs + marginMs };
-    // The error's own message would repeat the arguments, which may hold secrets.
-    execFile("systemd-run", unitArguments(run, unit, output), options, (error, _stdout, stderr) =>
-      resolve(error && (stderr.trim() || "no response")),
-    );
-  });
+  const limits = {
+    timeoutMs: run.timeoutMs + marginMs,
+    outputLimitBytes: 1024 * 1024,
+    atLimit: "kill",
+  } as const;
+  const { code, stderr } = await startUnit(
+    (file, args) => runProgram(file, args, { ...limits, env: programEnvironment() }),
+    hookUnit(run, unit, output),
+  );
   signal.removeEventListener("abort", kill);
-  if (startProblem === null) return null;
+  if (code === 0) return null;
   const facts = await systemctl("show", "--property=Result,ExecMainStatus", unit);
   // systemd 252 forgets a transient unit's privileged ExecStopPost at a daemon-reload.
   if (facts.includes("Result=timeout")) await systemctl("kill", "--signal=KILL", unit);
@@ -118,10 +119,10 @@ async function runInUnit(run: HookRun, signal: AbortSignal, output: string): Pro
   if (facts.includes("Result=timeout")) return timedOut(run);
   if (facts.includes("Result=exit-code")) return exited(Number(status));
   if (/Result=(signal|core-dump)/.test(facts)) return killed(`killed by signal ${status}`);
-  return notStarted(`systemd could not run it: ${startProblem.slice(0, 200)}`);
+  return notStarted(`systemd could not run it: ${stderr.trim().slice(0, 200) || "no response"}`);
 }
 
-function unitArguments(run: HookRun, unit: string, output: string): string[] {
+function hookUnit(run: HookRun, unit: string, output: string): TransientUnit {
   const script = `exec ${shellWords([run.command, ...run.args])} </dev/null >${shellWords([output])} 2>&1\n`;
   const properties = [
     // With this type, systemd-run waits for the result.
@@ -141,17 +142,12 @@ function unitArguments(run: HookRun, unit: string, output: string): string[] {
     // No `$` or `;` here: see `shellWords`.
     `ExecStopPost=+/bin/sh -c 'printenv SERVICE_RESULT | grep -qvx timeout || exec systemctl kill --signal=KILL ${unit}'`,
   ];
-  return [
-    "--quiet",
-    `--unit=${unit}`,
-    `--description=Bulkhead ${run.isProbe ? "probe" : "hook"}`,
-    ...properties.map((property) => `--property=${property}`),
-    ...Object.entries({ ...scriptEnvironment, ...run.environment }).map(
-      ([name, value]) => `--setenv=${name}=${value}`,
-    ),
-    "--",
-    // See `runInTransientUnit`.
-    "/usr/bin/env",
-    "/bin/sh",
-  ];
+  return {
+    name: unit,
+    description: `Bulkhead ${run.isProbe ? "probe" : "hook"}`,
+    keepsFailure: true,
+    properties,
+    environment: { ...scriptEnvironment, ...run.environment },
+    command: ["/usr/bin/env", "/bin/sh"],
+  };
 }

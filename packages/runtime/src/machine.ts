@@ -6,5 +6,6 @@ export * from "./outside-sandbox.ts";
 export * from "./process-stat.ts";
 export * from "./queue.ts";
 export * from "./run-program.ts";
+export * from "./task-supervisor.ts";
 export * from "./this-distribution.ts";
 export * from "./transient-unit.ts";

@@ -1,12 +1,5 @@
-/** Runs a program in a transient systemd unit, which is outside the agent's sandbox. */
-
-import { createReadStream } from "node:fs";
-import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { join } from "node:path";
-import { text } from "node:stream/consumers";
-import { fixedLanguage } from "@bulkhead/core/fleet";
-
-const outputLimitBytes = 8 * 1024 * 1024;
+/** Starts transient systemd units, which are outside the agent's sandbox and outlive the agent. */
+import type { Execution, RunCommand } from "./run-program.ts";
 
 /** The service's private directory under /run. Null unless this process is the service, which alone has a sandbox. */
 export function serviceDirectory(): string | null {
@@ -22,52 +15,43 @@ export function shellWords(words: readonly string[]): string {
   return words.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(" ");
 }
 
-export interface UnitCommand {
-  /** From `serviceDirectory`. */
-  directory: string;
+export interface TransientUnit {
+  /** By default, systemd makes one up. */
+  name?: string;
+  description?: string;
+  /** Such as `Nice=10`. */
+  properties?: readonly string[];
+  /** A unit gets systemd's environment instead of ours. */
+  environment?: Readonly<Record<string, string>>;
+  /** Start a shell through `/usr/bin/env`, or SELinux takes the unit for an init script, and confines the programs that it runs. */
   command: readonly string[];
-  timeoutMs: number;
-  stdin?: string;
-  timeZone?: string;
+  /** When `systemd-run` returns. The default is `started`. With `exited`, it has the program's exit code. */
+  returns?: keyof typeof waitFlags;
+  /** A failed unit stays loaded until `systemctl reset-failed`, so that its result can be read. */
+  keepsFailure?: boolean;
 }
 
-/**
- * Resolves with the result of `systemdRun`, which has the program's exit code, and with the program's output. The unit
- * opens its own files, because `systemd-run --pipe` sends descriptors over D-Bus, which SELinux denies to a service.
- */
-export async function runInTransientUnit<Result extends { stdout: string; stderr: string }>(
-  { directory, command, timeoutMs, stdin = "", timeZone }: UnitCommand,
-  systemdRun: (args: string[]) => Promise<Result>,
-): Promise<Result> {
-  const files = await mkdtemp(join(directory, "helper-"));
-  const quoted = (name: string): string => shellWords([join(files, name)]);
-  const read = (name: string): Promise<string> =>
-    text(createReadStream(join(files, name), { end: outputLimitBytes - 1 }));
-  const script = `exec ${shellWords(command)} <${quoted("stdin")} >>${quoted("stdout")} 2>>${quoted("stderr")}\n`;
-  try {
-    for (const [name, content] of Object.entries({ script, stdin, stdout: "", stderr: "" }))
-      await writeFile(join(files, name), content, { mode: 0o600 });
-    const result = await systemdRun([
-      "--wait",
-      "--collect",
-      "--quiet",
-      "--service-type=exec",
-      "--description=Bulkhead agent helper",
-      // Otherwise systemd logs three lines for every run.
-      "--property=LogLevelMax=notice",
-      // A unit outlives the process that waits for it, and gets systemd's environment instead of ours.
-      `--property=RuntimeMaxSec=${timeoutMs}ms`,
-      ...Object.entries(fixedLanguage).map(([name, value]) => `--setenv=${name}=${value}`),
-      ...(timeZone === undefined ? [] : [`--setenv=TZ=${timeZone}`]),
-      "--",
-      // SELinux takes a unit that starts with a shell for an init script, and confines the programs that it runs.
-      "/usr/bin/env",
-      "sh",
-      join(files, "script"),
-    ]);
-    const stderr = (await read("stderr")).replaceAll(join(files, "script"), "sh");
-    return { ...result, stdout: await read("stdout"), stderr: stderr + result.stderr };
-  } finally {
-    await rm(files, { recursive: true, force: true });
-  }
+const waitFlags = { queued: ["--no-block"], started: [], exited: ["--wait", "--service-type=exec"] };
+
+/** The command line that starts the unit. */
+export function systemdRun(unit: TransientUnit): [program: string, ...args: string[]] {
+  const { name, description, properties = [], environment = {}, returns = "started" } = unit;
+  return [
+    "systemd-run",
+    "--quiet",
+    ...(unit.keepsFailure ? [] : ["--collect"]),
+    ...waitFlags[returns],
+    ...(name === undefined ? [] : [`--unit=${name}`]),
+    ...(description === undefined ? [] : [`--description=${description}`]),
+    ...properties.map((property) => `--property=${property}`),
+    ...Object.entries(environment).map(([variable, value]) => `--setenv=${variable}=${value}`),
+    "--",
+    ...unit.command,
+  ];
+}
+
+/** Without an exit code, the unit may have started all the same. */
+export function startUnit(run: RunCommand, unit: TransientUnit): Promise<Execution> {
+  const [program, ...args] = systemdRun(unit);
+  return run(program, args);
 }

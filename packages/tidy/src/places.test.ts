@@ -16,7 +16,7 @@ const places: readonly Place[] = [
     pattern: /from "node:child_process"/,
     home: [
       "packages/nft/",
-      "packages/pacemaker/",
+      "packages/pacemaker/src/live/subscribe.ts",
       "packages/db/src/postgres/",
       "packages/testkit/src/release-source.ts",
       "packages/tidy/",
@@ -120,7 +120,6 @@ function withoutComments(text: string): string {
 const unparsed = [
   "agents/node/src/enrollment/logged-script.ts",
   "agents/node/src/update/change-release.ts",
-  "packages/runtime/src/hook-launcher.ts",
   "packages/runtime/src/run-script.ts",
 ];
 

@@ -3,7 +3,7 @@ import { heldVips } from "@bulkhead/core/fields";
 import { errorText, formatList, shellLine, shellWord } from "@bulkhead/core/fleet";
 import type { KeepalivedMachine, WlbsStatus } from "@bulkhead/core/wlbs";
 import type { CommandResult } from "@bulkhead/protocol";
-import type { Clock } from "@bulkhead/runtime";
+import { type Clock, sleep } from "@bulkhead/runtime";
 import type { Systemctl } from "../machine/systemctl.ts";
 import type { SwitchRecord } from "./switch-record.ts";
 
@@ -71,7 +71,7 @@ export class SwitchSteps {
       releaseLimitMs,
       () => "The host did not release the virtual IPs.",
     );
-    if (isFirst && hasPeers) await this.#pause(announcingMs);
+    if (isFirst && hasPeers) await sleep(this.#system.clock, announcingMs);
   }
 
   async awaitMaster(): Promise<void> {
@@ -120,11 +120,7 @@ export class SwitchSteps {
 
   async #until(isMet: () => boolean, limitMs: number, failure: () => string): Promise<void> {
     const { clock } = this.#system;
-    for (const end = clock.monotonicMs() + limitMs; !isMet(); await this.#pause(10))
+    for (const end = clock.monotonicMs() + limitMs; !isMet(); await sleep(this.#system.clock, 10))
       if (clock.monotonicMs() > end) throw new Error(failure());
-  }
-
-  #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => void this.#system.clock.after(ms, resolve));
   }
 }

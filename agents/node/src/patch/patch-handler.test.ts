@@ -60,6 +60,38 @@ async function update(
 }
 
 describe("an update", () => {
+  it.each([
+    [1, "failed"],
+    [null, "interrupted"],
+  ])("whose start exits with %s is %s, and is not started again", async (code, state) => {
+    script("true");
+    const facts = async () => ({
+      name: "Linux",
+      bootId: "first",
+      bootedAt: 0,
+      reboot: { state: "none", reason: null } as const,
+    });
+    const failing: RunCommand = async (file, args) =>
+      file === "systemd-run" ? { code, stdout: "", stderr: "Too many units" } : run(file, args);
+    handle = createPatchHandler({ paths, program: "agent.mjs", facts, run: failing });
+    expect(await handle("patch.start", { id, script: "mine" })).toMatchObject({ code: "ok" });
+    expect(await status()).toMatchObject({
+      state,
+      failure: code && expect.stringContaining("Too many units"),
+    });
+    expect(await handle("patch.start", { id, script: "mine" })).toMatchObject({ code: "already" });
+  });
+
+  it("is found by the description that agent 0.6.0 gave its unit, even with a corrupt record", async () => {
+    mkdirSync(paths.patches, { recursive: true });
+    writeFileSync(join(paths.patches, `${id}.json`), "torn");
+    unit = `Bulkhead patch run ${id}`;
+    expect((await status()).state).toBe("running");
+    unit = null;
+    expect((await status()).state).toBe("interrupted");
+    expect(await handle("patch.start", { id, script: "mine" })).toMatchObject({ code: "already" });
+  });
+
   it("runs once, however often it is requested", async () => {
     script("echo hello");
     expect((await status()).state).toBe("absent");

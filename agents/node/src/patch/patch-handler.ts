@@ -4,7 +4,16 @@ import { errorText, shellWord } from "@bulkhead/core/fleet";
 import { updateUnit } from "@bulkhead/core/patching/request";
 import { releaseScript } from "@bulkhead/core/releases/request";
 import { type CommandResult, type PatchReport, releaseCall, type SystemFacts } from "@bulkhead/protocol";
-import { createSerialQueue, type RunCommand } from "@bulkhead/runtime";
+import {
+  createSerialQueue,
+  observeTask,
+  occupantOf,
+  ProgramError,
+  type RunCommand,
+  type SupervisedTask,
+  startTask,
+  startUnit,
+} from "@bulkhead/runtime";
 import type { NodePaths } from "../base/paths.ts";
 import { orNull } from "../base/system-files.ts";
 import { rootScript, updateCommands } from "./update-commands.ts";
@@ -24,6 +33,7 @@ type Args = Record<string, string>;
 /** Rejects if systemd does not respond, which is normal while it is being updated. */
 export type PatchHandler = (verb: string, args: Args) => Promise<CommandResult>;
 
+const unit = `${updateUnit}.service`;
 const ok: CommandResult = { code: "ok", message: "" };
 const refused = (message: string): CommandResult => ({ code: "refused", message });
 const stillRunning = refused(
@@ -49,7 +59,7 @@ async function check(
   { paths, run }: PatchOptions,
   { update, script, isQueued }: Args,
 ): Promise<CommandResult> {
-  if (isQueued !== "true" && (await runningUnit(run)) !== null) return stillRunning;
+  if (isQueued !== "true" && (await occupantOf(run, unit)) !== null) return stillRunning;
   if (update === "release") {
     const found = rootScript(join(paths.root, releaseScript));
     return found.ok ? ok : refused(found.problem);
@@ -62,68 +72,70 @@ function start(options: PatchOptions, args: Args): Promise<CommandResult> {
   // The wait ends before the run gives up, or the update could start on a machine that is back in service.
   const lockWait = /^\d{1,9}$/.test(args.timeoutS ?? "") ? { lockWaitS: Number(args.timeoutS) * 0.9 } : {};
   const isCheckOnly = args.update === "none";
-  return startUnit(options, args, { script: args.script ?? null, isCheckOnly, ...lockWait, result: null });
+  return startUpdate(options, args, { script: args.script ?? null, isCheckOnly, ...lockWait, result: null });
 }
 
 async function startRelease(options: PatchOptions, { id = "", call = "" }: Args): Promise<CommandResult> {
   const release = releaseCall.safeParse(orNull((): unknown => JSON.parse(call))).data;
   if (!release) return refused("The release's arguments are invalid.");
-  return await startUnit(options, { id, update: "release" }, { script: null, release, result: null });
+  return await startUpdate(options, { id, update: "release" }, { script: null, release, result: null });
 }
 
-async function startUnit(options: PatchOptions, args: Args, record: UpdateRecord): Promise<CommandResult> {
-  const { paths, program, run } = options;
+async function startUpdate(options: PatchOptions, args: Args, record: UpdateRecord): Promise<CommandResult> {
   const { id = "" } = args;
   if (!updateIdPattern.test(id)) return refused("The update's ID is invalid.");
-  const files = new UpdateFiles(paths.patches, id);
-  if (files.record.read().kind !== "absent") return { code: "already", message: "" };
+  const task = taskOf(options, id);
+  if ((await task.read()) !== null) return { code: "already", message: "" };
   const checked = await check(options, args);
   if (checked.code !== "ok") return checked;
+  const { paths, program } = options;
   try {
     removeOldUpdates(paths.patches);
-    // Recorded first: after a crash at this point the update counts as interrupted, but it never runs twice.
-    files.record.write(record);
+    await startTask(task, {
+      record,
+      prepare: async () => ({
+        // A shutdown waits for the package manager, and needrestart cannot restart the unit under it.
+        properties: ["KillMode=process", "RefuseManualStop=yes"],
+        command: [process.execPath, program, "run-update", id],
+      }),
+      afterFailure: (current, error) =>
+        error instanceof ProgramError && error.code !== null
+          ? { ...current, result: { failure: `systemd could not start it: ${error.message}` } }
+          : null,
+    });
   } catch (error) {
     return refused(
       `The update cannot be recorded (${errorText(error)}). Check the disk of ${paths.patches}.`,
     );
   }
-  const unit = [
-    "--quiet",
-    "--collect",
-    `--unit=${updateUnit}`,
-    `--description=${descriptionOf(id)}`,
-    // A shutdown waits for the package manager, and needrestart cannot restart the unit under it.
-    "--property=KillMode=process",
-    "--property=RefuseManualStop=yes",
-  ];
-  const { code, stderr } = await run("systemd-run", [
-    ...unit,
-    "--",
-    process.execPath,
-    program,
-    "run-update",
-    id,
-  ]);
-  // Without an exit code, the unit may have started anyway.
-  if (code === 0 || code === null) return ok;
-  const failure = `systemd could not start it: ${stderr.trim().slice(0, 500)}`;
-  files.record.write({ ...record, result: { failure } });
   return ok;
 }
 
-async function status({ paths, facts, run }: PatchOptions, { id = "" }: Args): Promise<CommandResult> {
+/** An interrupted update is never started again. */
+function taskOf({ paths, run }: PatchOptions, id: string): SupervisedTask<UpdateRecord> {
+  const file = new UpdateFiles(paths.patches, id).record;
+  return {
+    run,
+    unit,
+    description: `Bulkhead patch run ${id}`,
+    async read() {
+      const entry = file.read();
+      // A corrupt record still proves that the update was requested.
+      if (entry.kind === "torn") return { script: null, result: null };
+      return entry.kind === "good" ? entry.value : null;
+    },
+    write: async (record) => file.write(record),
+  };
+}
+
+async function status(options: PatchOptions, { id = "" }: Args): Promise<CommandResult> {
   if (!updateIdPattern.test(id)) return refused("The update's ID is invalid.");
-  // In this order, because the unit records its result before it exits.
-  const isRunning = (await runningUnit(run)) === descriptionOf(id);
-  const files = new UpdateFiles(paths.patches, id);
-  const entry = files.record.read();
-  const result = entry.kind === "good" ? entry.value.result : null;
-  const unfinished = entry.kind === "absent" ? "absent" : "interrupted";
+  const { occupant, record } = await observeTask(taskOf(options, id));
+  const isRunning = occupant === "this";
+  const result = record?.result;
+  const unfinished = record === null ? "absent" : "interrupted";
   const state = isRunning ? "running" : result ? (result.failure === null ? "done" : "failed") : unfinished;
-  const { bootId, reboot } = await facts({
-    isFresh: !isRunning && !(entry.kind === "good" && entry.value.release),
-  });
+  const { bootId, reboot } = await options.facts({ isFresh: !isRunning && !record?.release });
   const isUnsure = state === "done" && !result?.isChecked && reboot.state === "none";
   const data: PatchReport = {
     bootId,
@@ -133,14 +145,14 @@ async function status({ paths, facts, run }: PatchOptions, { id = "" }: Args): P
     warnings: result?.warnings ?? [],
     checksProcesses: true,
     reboot: isUnsure ? { state: "unknown", reason: "The running processes could not be checked." } : reboot,
-    output: files.output(),
+    output: new UpdateFiles(options.paths.patches, id).output(),
   };
   return { ...ok, data };
 }
 
 async function reboot({ facts, run }: PatchOptions, { bootId }: Args): Promise<CommandResult> {
   if ((await facts()).bootId !== bootId) return { code: "already", message: "" };
-  if ((await runningUnit(run)) !== null) return stillRunning;
+  if ((await occupantOf(run, unit)) !== null) return stillRunning;
   const { code, stderr } = await run("systemctl", ["reboot"]);
   // The shutdown can end systemctl itself, and a second request fails while the first one is in progress.
   if (code === 0 || code === null) return ok;
@@ -151,24 +163,10 @@ async function reboot({ facts, run }: PatchOptions, { bootId }: Args): Promise<C
 /** Stops no unit, so the host hands no clients over. The agent's sandbox does not allow the system call. */
 async function crash({ facts, run }: PatchOptions, { bootId }: Args): Promise<CommandResult> {
   if ((await facts()).bootId !== bootId) return { code: "already", message: "" };
-  if ((await runningUnit(run)) !== null) return stillRunning;
+  if ((await occupantOf(run, unit)) !== null) return stillRunning;
   const command = ["systemctl", "reboot", "--force", "--force"];
-  const { code, stderr } = await run("systemd-run", ["--quiet", "--collect", "--", ...command]);
+  const { code, stderr } = await startUnit(run, { command });
   return code === 0 || code === null
     ? ok
     : refused(`systemd refused the reset: ${stderr.trim().slice(0, 500)}`);
-}
-
-function descriptionOf(id: string): string {
-  return `Bulkhead patch run ${id}`;
-}
-
-/** The description of the update's unit, or null if it is not running. */
-async function runningUnit(run: RunCommand): Promise<string | null> {
-  const query = ["show", "--property=ActiveState,Description", `${updateUnit}.service`];
-  const { code, stdout } = await run("systemctl", query);
-  const property = (name: string): string | undefined => new RegExp(`^${name}=(.*)$`, "m").exec(stdout)?.[1];
-  const state = property("ActiveState");
-  if (code !== 0 || state === undefined) throw new Error("systemd is not responding.");
-  return state === "inactive" || state === "failed" ? null : (property("Description") ?? "");
 }

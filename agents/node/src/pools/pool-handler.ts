@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type CommandResult, parsePoolRequest } from "@bulkhead/protocol";
-import { requestLocalServer, runCommand, serviceDirectory } from "@bulkhead/runtime";
+import { requestLocalServer, runCommand, serviceDirectory, startUnit } from "@bulkhead/runtime";
 
 /** The agent's own directory is removed when it stops. */
 const directory = "/run/bulkhead-pools";
@@ -30,18 +30,12 @@ export async function handlePools(text: string): Promise<CommandResult> {
 }
 
 async function start(id: string, path: string): Promise<void> {
-  const { code, stderr } = await runCommand("systemd-run", [
-    `--unit=bulkhead-pools-${id}`,
-    "--collect",
-    "--quiet",
-    "--description=Bulkhead's session with PgBouncer",
-    ...properties.map((property) => `--property=${property}`),
-    "--",
-    "/usr/bin/env",
-    process.execPath,
-    join(dirname(process.argv[1] ?? ""), "pools.mjs"),
-    path,
-  ]);
+  const { code, stderr } = await startUnit(runCommand, {
+    name: `bulkhead-pools-${id}`,
+    description: "Bulkhead's session with PgBouncer",
+    properties,
+    command: ["/usr/bin/env", process.execPath, join(dirname(process.argv[1] ?? ""), "pools.mjs"), path],
+  });
   if (code !== 0) throw new Error(`systemd-run failed: ${stderr.trim()}`);
   for (const endsAt = performance.now() + startMs; !existsSync(path) && performance.now() < endsAt; )
     await sleep(20);

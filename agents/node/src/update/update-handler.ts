@@ -7,7 +7,7 @@ import { writeFileSync } from "node:fs";
 import { errorText } from "@bulkhead/core/fleet";
 import { describeConnectionError, type Environment, getBytes } from "@bulkhead/net";
 import { type CommandResult, parseEnvelope, releaseName, verifyUpdateCommand } from "@bulkhead/protocol";
-import type { RunCommand } from "@bulkhead/runtime";
+import { type RunCommand, startUnit } from "@bulkhead/runtime";
 import type { Identity } from "../base/identity.ts";
 import type { NodePaths } from "../base/paths.ts";
 import { failedUpdates } from "./failed-updates.ts";
@@ -65,9 +65,12 @@ export function createUpdateHandler(options: UpdateOptions): UpdateHandler {
 }
 
 async function startChange({ run, program }: UpdateOptions, change: string[]): Promise<CommandResult> {
-  const unit = ["--quiet", "--collect", "--no-block", "--unit=bulkhead-agent-update"];
   const command = [process.execPath, program, "change-release", ...change];
-  const { code, stderr } = await run("systemd-run", [...unit, "--", ...command]);
+  const { code, stderr } = await startUnit(run, {
+    name: "bulkhead-agent-update",
+    returns: "queued",
+    command,
+  });
   return code === 0
     ? { code: "ok", message: "The agent is switching to the new release." }
     : { code: "failed", message: `systemd could not start the update: ${stderr.trim() || "no response"}` };

@@ -3,7 +3,15 @@
 import { join } from "node:path";
 import { errorText, fixedLanguage } from "@bulkhead/core/fleet";
 import type { DatabaseTask, TaskState } from "@bulkhead/core/mscs";
-import { executeOk, unsandboxed } from "@bulkhead/runtime";
+import {
+  observeTask,
+  occupantOf,
+  type SupervisedTask,
+  startTask,
+  stopTaskUnit,
+  type TransientUnit,
+  unsandboxed,
+} from "@bulkhead/runtime";
 import { backupPlaceOf } from "../backups/back-up.ts";
 import { type Host, installationOf, repositoryOfGroup, repositoryOfStanza } from "../backups/context.ts";
 import { emptyDirectory, outputOf } from "../backups/programs.ts";
@@ -19,8 +27,6 @@ import {
 } from "./task-records.ts";
 
 const maxAttempts = 3;
-
-const descriptionOf = (id: string): string => `Bulkhead database task ${id}`;
 
 async function placeOf(host: Host, task: DatabaseTask): Promise<TaskPlace> {
   const plain = { stanza: "", installation: null, directory: null, needsNetwork: true };
@@ -45,13 +51,15 @@ async function placeOf(host: Host, task: DatabaseTask): Promise<TaskPlace> {
   return { ...place, stanza: repositoryOfGroup(host, task.group).stanza, directory: stagingOf(data) };
 }
 
-/** The description of the task that has the unit, or null if none has it. */
-async function occupantOf({ run }: Host, unit: string): Promise<string | null> {
-  const shown = await executeOk(run, ["systemctl", "show", "--property=ActiveState,Description", unit]);
-  const property = (name: string): string | undefined => new RegExp(`^${name}=(.*)$`, "m").exec(shown)?.[1];
-  const state = property("ActiveState");
-  if (state === undefined) throw new Error("systemd is not responding.");
-  return state === "inactive" || state === "failed" ? null : (property("Description") ?? "");
+function supervised(host: Host, id: string, { unit }: TaskPlace): SupervisedTask<TaskRecord> {
+  const files = join(tasksDirectory(host.stateDir), id);
+  return {
+    run: host.run,
+    unit,
+    description: `Bulkhead database task ${id}`,
+    read: () => readRecord(files),
+    write: (record) => writeRecord(files, record),
+  };
 }
 
 export async function superviseTask(
@@ -61,13 +69,12 @@ export async function superviseTask(
   const files = join(tasksDirectory(host.stateDir), id);
   const known = (await readRecord(files)) ?? (await createRecord(host, files, task));
   if (known.task.kind !== task.kind) throw new Error(`The task ${id} is of another kind.`);
-  // In this order, because a task records its result before it exits.
-  const occupant = await occupantOf(host, known.unit);
-  const record = (await readRecord(files)) ?? known;
+  const unit = supervised(host, id, known);
+  const { occupant, record: current } = await observeTask(unit);
+  const record = current ?? known;
   const { state, message, restored, attempts, startError } = record;
-  if (state !== "running" || occupant === descriptionOf(id))
-    return { state, message, ...(restored && { restored }) };
-  if (occupant !== null) return { state, message: "Waiting for another task of this database." };
+  if (state !== "running" || occupant === "this") return { state, message, ...(restored && { restored }) };
+  if (occupant === "another") return { state, message: "Waiting for another task of this database." };
   if (attempts >= maxAttempts)
     return abandon(host, files, {
       ...record,
@@ -75,13 +82,12 @@ export async function superviseTask(
         ? `The task cannot be started on ${host.node}. ${startError}`
         : `The task was interrupted ${maxAttempts} times on ${host.node}. See the journal of ${record.unit} there.`,
     });
-  const attempt = { ...record, attempts: attempts + 1, startError: null };
-  await writeRecord(files, attempt);
-  await start(host, id, record).catch(async (error: unknown) => {
-    // After a timeout, the unit may have started all the same.
-    await writeRecord(files, { ...((await readRecord(files)) ?? attempt), startError: errorText(error) });
-    throw error;
+  const failure = await startTask(unit, {
+    record: { ...record, attempts: attempts + 1, startError: null },
+    prepare: () => prepareUnit(host, files, record),
+    afterFailure: (latest, error) => ({ ...latest, startError: errorText(error) }),
   });
+  if (failure) throw failure.error;
   return { state, message };
 }
 
@@ -106,9 +112,8 @@ const createScript = `[ ! -L "$1" ] || { echo "$1 is a symbolic link." >&2; exit
 chown -h postgres: "$1" || exit
 [ -z "$2" ] || chcon -h --reference="$2" "$1" 2>/dev/null || :`;
 
-async function start(host: Host, id: string, record: TaskRecord): Promise<void> {
-  const { unit, directory, needsNetwork, installation } = record;
-  const files = join(tasksDirectory(host.stateDir), id);
+async function prepareUnit(host: Host, files: string, record: TaskRecord): Promise<TransientUnit> {
+  const { directory, needsNetwork, installation } = record;
   const properties = ["Nice=10", "IOSchedulingPriority=7", "OOMScoreAdjust=500"];
   if (directory !== null) {
     const create = ["-c", createScript, "sh", directory, installation?.data ?? ""];
@@ -124,26 +129,14 @@ async function start(host: Host, id: string, record: TaskRecord): Promise<void> 
       ...(needsNetwork ? [] : ["PrivateNetwork=yes"]),
     );
   }
-  await executeOk(host.run, [
-    "systemd-run",
-    "--quiet",
-    "--collect",
-    `--unit=${unit}`,
-    `--description=${descriptionOf(id)}`,
-    ...properties.map((property) => `--property=${property}`),
-    ...Object.entries(fixedLanguage).map(([name, value]) => `--setenv=${name}=${value}`),
-    "--",
-    process.execPath,
-    host.taskProgram,
-    files,
-  ]);
+  return { properties, environment: fixedLanguage, command: [process.execPath, host.taskProgram, files] };
 }
 
 /** A staged restore stays until `discard-restore`, but nothing else would remove a test's copy. */
 async function abandon(host: Host, files: string, record: TaskRecord): Promise<TaskState> {
   await writeRecord(files, { ...record, state: "failed" });
   if (record.task.kind === "test-restore" && record.directory !== null && record.attempts > 0)
-    if ((await occupantOf(host, record.unit)) === null)
+    if ((await occupantOf(host.run, record.unit)) === null)
       await emptyDirectory(unsandboxed(host.run), record.directory);
   return { state: "failed", message: record.message };
 }
@@ -154,8 +147,7 @@ export async function stopTask(host: Host, id: string): Promise<void> {
   if (known === null) return;
   // A package manager that is killed leaves the machine's packages broken.
   if (known.task.kind === "install-server") return;
-  if ((await occupantOf(host, known.unit)) === descriptionOf(id))
-    await executeOk(host.run, ["systemctl", "stop", known.unit], { timeoutMs: 120_000 });
+  await stopTaskUnit(supervised(host, id, known));
   const record = (await readRecord(files)) ?? known;
   if (record.state === "running") await abandon(host, files, { ...record, message: "The task was stopped." });
 }

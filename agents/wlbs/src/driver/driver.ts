@@ -20,7 +20,7 @@ import type {
   WorkerReport,
 } from "@bulkhead/core/wlbs";
 import { classifierOf, timingOf } from "@bulkhead/core/wlbs";
-import { startTaskLoop, type TaskLoop } from "@bulkhead/runtime";
+import { sleep, startTaskLoop, type TaskLoop } from "@bulkhead/runtime";
 import { findOwnHost } from "../find-own-host.ts";
 import type {
   CommandReply,
@@ -261,7 +261,7 @@ export class WlbsDriver implements Driver {
   async #waitUntil(limitMs: number, condition: () => boolean): Promise<void> {
     const { clock } = this.#options;
     for (const end = clock.monotonicMs() + limitMs; !condition() && clock.monotonicMs() < end; ) {
-      await new Promise<void>((resolve) => void clock.after(20, resolve));
+      await sleep(clock, 20);
     }
   }
 

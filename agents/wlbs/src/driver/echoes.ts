@@ -3,7 +3,7 @@
  * leave open. They are unauthenticated, because a forged reply can only hide a loss.
  */
 import { type Echoes, echoCount, isLossy } from "@bulkhead/core/wlbs";
-import type { Clock } from "@bulkhead/runtime";
+import { type Clock, sleep } from "@bulkhead/runtime";
 
 const prefix = Buffer.from("bulkhead: echo ");
 const kinds = { request: 0, reply: 1, complaint: 2 };
@@ -32,16 +32,14 @@ export class EchoExchange {
 
   /** Takes a little over a second. Run one at a time. */
   async test(addresses: readonly string[]): Promise<Echoes[]> {
-    const pause = (ms: number): Promise<void> =>
-      new Promise((resolve) => void this.#options.clock.after(ms, resolve));
     this.#test = (this.#test + 1) % 256;
     this.#answered = new Map(addresses.map((address) => [address, new Set()]));
     for (let number = 0; number < echoCount; number += 1) {
       for (const [address, { size }] of this.#answered)
         if (size > 0 || number < unansweredMax) this.#send(address, kinds.request, this.#test, number);
-      await pause(gapMs);
+      await sleep(this.#options.clock, gapMs);
     }
-    await pause(replyMs);
+    await sleep(this.#options.clock, replyMs);
     return [...this.#answered].map(([address, numbers]) => {
       if (isLossy([...numbers])) for (const copy of [0, 1, 2]) this.#send(address, kinds.complaint, 0, copy);
       return [...numbers];

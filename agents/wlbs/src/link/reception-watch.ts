@@ -12,7 +12,7 @@ import {
   type WlbsPolicy,
 } from "@bulkhead/core/wlbs";
 import type { Neighbors } from "@bulkhead/nft";
-import type { ModuleContext } from "@bulkhead/runtime";
+import { type ModuleContext, sleep } from "@bulkhead/runtime";
 import type { WlbsDependencies } from "../dependencies.ts";
 import type { Driver, KernelSample } from "../driver/driver-types.ts";
 
@@ -66,7 +66,7 @@ export class ReceptionWatch {
     if (!known) return;
     await sources.forgetNeighbors(device);
     for (const address of ipv4Of(known).slice(0, neighborsMax)) sources.solicit(address);
-    await new Promise<void>((resolve) => void clock.after(answerMs, resolve));
+    await sleep(clock, answerMs);
     await this.#checkSilence(device);
   }
 

@@ -2,6 +2,7 @@
  * The files with which systemd enforces a worker's lease without the agent. The guard is a transient unit that permits the worker's
  * units while the lease is valid, and stops them when it exits for any reason.
  */
+import type { TransientUnit } from "@bulkhead/runtime";
 
 export const dropInName = "50-bulkhead-worker.conf";
 /** The drop-in's key for the worker's unit, which differs from the drop-in's own for a timer's service. */
@@ -83,9 +84,8 @@ esac
 exit 0
 `;
 
-/** The arguments of `systemd-run`. `words` are those of the script after the step. */
-export function guardArguments(unit: string, script: string, words: readonly string[]): string[] {
-  // See `runInTransientUnit` for the use of env.
+/** `words` are those of the script after the step. */
+export function guardUnit(unit: string, script: string, words: readonly string[]): TransientUnit {
   const command = (step: string): string[] => ["/usr/bin/env", "sh", script, step, ...words];
   const properties = [
     "DefaultDependencies=no",
@@ -97,14 +97,11 @@ export function guardArguments(unit: string, script: string, words: readonly str
     "OOMScoreAdjust=-900",
     "CPUWeight=1000",
   ];
-  return [
-    "--quiet",
-    "--no-block",
-    "--collect",
-    `--unit=${guardName(unit)}.service`,
-    `--description=Bulkhead: allow ${unit} on this host`,
-    ...properties.map((property) => `--property=${property}`),
-    "--",
-    ...command("watch"),
-  ];
+  return {
+    name: `${guardName(unit)}.service`,
+    description: `Bulkhead: allow ${unit} on this host`,
+    returns: "queued",
+    properties,
+    command: command("watch"),
+  };
 }

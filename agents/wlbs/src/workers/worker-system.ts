@@ -12,16 +12,8 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import type { RunObservation } from "@bulkhead/core/wlbs";
-import { runCommand, serviceDirectory } from "@bulkhead/runtime";
-import {
-  dropInName,
-  dropInText,
-  guardArguments,
-  guardName,
-  guardScript,
-  leaseText,
-  ownerKey,
-} from "./guard.ts";
+import { runCommand, serviceDirectory, systemdRun } from "@bulkhead/runtime";
+import { dropInName, dropInText, guardName, guardScript, guardUnit, leaseText, ownerKey } from "./guard.ts";
 import { activityOf, exitFailure, type Properties, parseShow, shownProperties } from "./unit-facts.ts";
 
 export interface UnitFacts extends Pick<RunObservation, "activity" | "exits"> {
@@ -171,7 +163,7 @@ export class Systemd implements WorkerSystem {
   async startGuard(worker: string, units: readonly string[], stopTimeoutS: number): Promise<void> {
     write(this.#script, guardScript);
     const words = [runtimeFile(worker, "lease"), String(stopTimeoutS), ...units];
-    await run("systemd-run", ...guardArguments(worker, this.#script, words));
+    await run(...systemdRun(guardUnit(worker, this.#script, words)));
   }
 
   /** A signal needs no job, which would be held back during a shutdown. It fails if the guard has just exited. */

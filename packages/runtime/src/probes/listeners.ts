@@ -1,18 +1,22 @@
 /** Lists this node's listening sockets, and the connections that wait on them. */
 
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
 import { canonicalAddress, fixedLanguage } from "@bulkhead/core/fleet";
 import type { Listener } from "@bulkhead/core/probes";
+import { runProgram } from "../run-program.ts";
 
 type RunSs = (args: string[]) => Promise<{ stdout: string; stderr: string }>;
 
-const runSs: RunSs = (args) =>
-  promisify(execFile)("ss", args, {
-    env: { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", ...fixedLanguage },
-    timeout: 10_000,
-    maxBuffer: 2 ** 28,
+const runSs: RunSs = async (args) => {
+  const env = { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", ...fixedLanguage };
+  const result = await runProgram("ss", args, {
+    env,
+    timeoutMs: 10_000,
+    outputLimitBytes: 2 ** 28,
+    atLimit: "abandon",
   });
+  if (result.code !== 0) throw new Error(`ss failed: ${result.stderr}`);
+  return result;
+};
 
 /** Null if the list may be incomplete. With `-l`, the kernel skips its table of connections, so load does not slow this down. */
 export async function readListeners(run = runSs): Promise<Listener[] | null> {
