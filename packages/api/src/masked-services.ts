@@ -4,7 +4,6 @@ import type { AuditRecord } from "@bulkhead/core/audit";
 import { mask, maskUrl } from "@bulkhead/core/fleet";
 import type { AdoptionReport } from "@bulkhead/core/mscs";
 import type { Intent } from "@bulkhead/core/plan";
-import { maskChange, maskedLinesOf } from "@bulkhead/core/released";
 import {
   hiddenFile,
   isSecretFact,
@@ -14,6 +13,7 @@ import {
   mayHoldSecret,
   withoutLiteralsOf,
 } from "@bulkhead/core/secrets";
+import { maskChange, maskedLinesOf } from "@bulkhead/core/stored";
 import type { PlanView, Services } from "./context.ts";
 
 export function maskedServices(all: Services): Services {

@@ -104,6 +104,38 @@ async function applyByHand(url: string, names: string[]): Promise<void> {
   }
 }
 
+it("adds the cluster to the removals that versions 0.2 to 0.4 stored, and changes nothing else in a plan", async () => {
+  const url = await emptyDatabase("removals");
+  await applyByHand(
+    url,
+    migrationNames().filter((name) => name <= "20270104130000_response_times"),
+  );
+  const old = [
+    "WLBS cluster pair is not in this file: web-1 stops serving 10.0.0.1",
+    "pair pair is not in this file: its group sql stops on db-1 and db-2",
+    "host cluster leaves WLBS cluster pair: its connections are closed",
+    "virtual IP 10.0.0.1 leaves WLBS cluster pair: it becomes unreachable",
+    "port rule my-cluster of pair no longer applies: port 80 is blocked",
+    "port rule http of pair ends: port 80 is blocked",
+    "node db-pair leaves pair pair: the groups that run on it stop there",
+    "group pg-cluster of pair pair is not in this file: db stops",
+    "resource cluster of group pg-cluster in pair is not in this file and stops",
+  ].map((text) => ({ object: { kind: "fleet", name: "" }, what: "", text }));
+  const plan = { parent: null, changes: [{ lines: ["weight changes from 1.5 to 2"] }] };
+  const unchanged = [{ plan }, { endings: [] }, { endings: [{ ...old[0], cluster: "web" }] }, "damaged"];
+  for (const [id, report] of [{ plan, endings: old }, ...unchanged].entries())
+    await run(
+      url,
+      `insert into "Plan" ("id", "hash", "yaml", "report", "problems", "createdAt", "createdBy")
+       values ('${id}', 'h', '', '${JSON.stringify(report)}', '[]', now(), 'Ann')`,
+    );
+  await migrate(url);
+  expect((await run(url, 'select "report" from "Plan" order by "id"')).map(({ report }) => report)).toEqual([
+    { plan, endings: old.map((removal) => ({ ...removal, cluster: "pair" })) },
+    ...unchanged,
+  ]);
+});
+
 it("creates the claims for a fleet that an earlier version deployed", async () => {
   const url = await emptyDatabase("released_one");
   const released = migrationNames().filter((name) => name <= "20261123031100_mscs_complete");

@@ -3,19 +3,19 @@
  * code.
  */
 import type { Refusal } from "@bulkhead/core/fleet";
-import { conflictRefusal } from "./wall.ts";
 
 interface DatabaseError {
   code: string;
   constraint: string;
-  detail: string;
 }
 
 /** Returns null if the error is not a rule violation but a real database fault. */
 export function refusalFromError(error: unknown): Refusal | null {
   const found = findDatabaseError(error);
-  return found && (conflictRefusal(found.detail) ?? fromConstraint(found.constraint));
+  return found && fromConstraint(found.constraint);
 }
+
+export const isExclusionViolation = (error: unknown): boolean => findDatabaseError(error)?.code === "23P01";
 
 /** True for conflicts that a retry of the transaction can resolve. */
 export function isRetryable(error: unknown): boolean {
@@ -58,7 +58,7 @@ function readDatabaseError(error: unknown): DatabaseError | null {
   if (!/^[0-9A-Z]{5}$/.test(code) || code.startsWith("P2")) return null;
   const message = text(error, "originalMessage") || text(error, "message");
   const named = /constraint "([^"]+)"/.exec(message)?.[1] ?? "";
-  return { code, constraint: text(error, "constraint") || named, detail: text(error, "detail") };
+  return { code, constraint: text(error, "constraint") || named };
 }
 
 function has<K extends string>(value: unknown, key: K): value is Record<K, unknown> {

@@ -1,11 +1,15 @@
 /** The wall in the database: neither direct SQL nor concurrent admins can violate it. */
+import assert from "node:assert/strict";
 import { refusalLine } from "@bulkhead/core/fleet";
+import type { Plan } from "@bulkhead/core/plan";
+import { samplePolicy } from "@bulkhead/core/wlbs/testing/sample";
 import type pg from "pg";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
+import { RefusedByDatabase } from "./errors.ts";
 import { refusalFromError } from "./refusals.ts";
 import { applierOn } from "./testing/apply.ts";
 import { startTestServer, type TestDatabase, type TestServer, untilBlocked } from "./testing/database.ts";
-import { enrollAll } from "./testing/fleet.ts";
+import { enrollAll, plan } from "./testing/fleet.ts";
 
 // Creating a database takes a second on an idle machine, and much longer on a busy one.
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 120_000 });
@@ -59,24 +63,9 @@ describe("direct SQL", () => {
   afterEach(() => sql.query("rollback"));
 
   it.each([
-    [
-      "a WLBS host in a pair",
-      place("web-1", "in MSCS pair data"),
-      service,
-      /^R1: Node web-1 is in WLBS cluster web and cannot also be in MSCS pair data\. WLBS and MSCS .*KB Q223157.* Keep web-1 where it runs now/,
-    ],
-    [
-      "a node of a pair in a cluster",
-      place("db-1", "in WLBS cluster web"),
-      service,
-      /^R1: Node db-1 is in MSCS pair data/,
-    ],
-    [
-      "a witness in a cluster",
-      place("witness-1", "in WLBS cluster web"),
-      service,
-      /^R1: Node witness-1 is the witness of MSCS pair data/,
-    ],
+    ["a WLBS host in a pair", place("web-1", "in MSCS pair data"), service, /^R1: .*node has one service/],
+    ["a node of a pair in a cluster", place("db-1", "in WLBS cluster web"), service, /^R1:/],
+    ["a witness in a cluster", place("witness-1", "in WLBS cluster web"), service, /^R1:/],
     ["a host in two clusters", place("web-1", "in WLBS cluster shop"), service, /^R1:/],
     [
       "a second role through an update",
@@ -103,35 +92,6 @@ describe("direct SQL", () => {
       /^R2: /,
     ],
     [
-      "a group address on a virtual IP",
-      use("192.0.2.100", ipOf("ip2")),
-      oneUse,
-      /^R4: 192\.0\.2\.100 cannot be the floating address of resource data\/sql\/ip2 because it is already the virtual IP of wlbs-cluster web\. An MSCS address must never/,
-    ],
-    [
-      "a virtual IP on a group address",
-      use("192.0.2.50", vipOf("shop")),
-      oneUse,
-      /^R4: .* already the floating/,
-    ],
-    [
-      "a virtual IP on a second link",
-      `update "AddressClaim" set "address" = '198.51.100.11' where "address" = '192.0.2.100'`,
-      oneUse,
-      /^R4: .* already the second heartbeat address of node db-1/,
-    ],
-    [
-      "a group address on a dedicated IP",
-      use("192.0.2.1", ipOf("ip2")),
-      oneUse,
-      /^R5: .* Keep the address where it is in use now/,
-    ],
-    ["a group address twice", use("192.0.2.50", ipOf("ip2")), oneUse, /^R5:/],
-    ["a dedicated IP twice", use("192.0.2.1", "the dedicated IP of wlbs-host web-9"), oneUse, /^R6:/],
-    ["a virtual IP on a dedicated IP", use("192.0.2.1", vipOf("shop")), oneUse, /^R6:/],
-    ["a virtual IP of two clusters", use("2001:db8::64", vipOf("shop")), oneUse, /^R7:/],
-    ["the same in another spelling", use("2001:DB8:0::0064", vipOf("shop")), oneUse, /^R7:/],
-    [
       "an address with a network part",
       use("192.0.2.9/24", vipOf("shop")),
       "R4_R5_address_is_canonical",
@@ -140,6 +100,54 @@ describe("direct SQL", () => {
     ["IPv4 hidden in IPv6", use("::ffff:192.0.2.100", ipOf("ip2")), "R4_R5_address_is_canonical", /^R4:/],
   ])("refuses %s", async (...[, statement, constraint, line]) => {
     expect(await refused(statement)).toMatchObject({ constraint, line: expect.stringMatching(line) });
+  });
+
+  it.each([
+    ["a group address on a virtual IP", use("192.0.2.100", ipOf("ip2"))],
+    ["a virtual IP on a group address", use("192.0.2.50", vipOf("shop"))],
+    [
+      "a virtual IP on a second link",
+      `update "AddressClaim" set "address" = '198.51.100.11' where "address" = '192.0.2.100'`,
+    ],
+    ["a group address on a dedicated IP", use("192.0.2.1", ipOf("ip2"))],
+    ["a group address twice", use("192.0.2.50", ipOf("ip2"))],
+    ["a dedicated IP twice", use("192.0.2.1", "the dedicated IP of wlbs-host web-9")],
+    ["a virtual IP on a dedicated IP", use("192.0.2.1", vipOf("shop"))],
+    ["a virtual IP of two clusters", use("2001:db8::64", vipOf("shop"))],
+    ["the same in another spelling", use("2001:DB8:0::0064", vipOf("shop"))],
+  ])("refuses %s", async (_, statement) => {
+    expect(await refused(statement)).toMatchObject({ code: "23P01", constraint: oneUse });
+  });
+});
+
+describe("a plan that has bypassed the planner", () => {
+  /** Moves web-3 to a cluster of its own. */
+  function withShop(vip: string, dedicatedIp = "192.0.2.33"): Plan {
+    const next = plan();
+    const hosts = samplePolicy(1).hosts.map((host) => ({ ...host, node: "web-3", dedicatedIp }));
+    const wlbs = samplePolicy(1, { cluster: "shop", vips: [{ address: vip, prefixLength: 24 }], hosts });
+    next.policies["web-3"] = { service: "wlbs", wlbs, wall: { vips: [], mscsAddresses: [] } };
+    return next;
+  }
+
+  it.each([
+    [
+      plan("192.0.2.100"),
+      /^R4: 192\.0\.2\.100 cannot be the floating address of resource data\/sql\/ip because it is already the virtual IP of wlbs-cluster web\. An MSCS address must never/,
+    ],
+    [withShop("192.0.2.50"), /^R4: .* the floating address .* the virtual IP of wlbs-cluster shop/],
+    [withShop("198.51.100.11"), /^R4: .* the second heartbeat address of node db-1/],
+    [plan("192.0.2.1"), /^R5: .* Keep the address where it is in use now/],
+    [plan("192.0.2.20"), /^R5: .* the witness address/],
+    [withShop("192.0.2.101", "192.0.2.1"), /^R6: .* wlbs-host web-3 .* wlbs-host web-1/],
+    [withShop("192.0.2.1"), /^R6: .* the virtual IP .* the dedicated IP/],
+    [withShop("2001:db8::64"), /^R7:/],
+    [withShop("2001:DB8:0::0064"), /^R7:/],
+  ])("is refused with its rule and both uses (%#)", async (next, line) => {
+    const applying = applierOn(test.db)("p2", { parentHash: "hash-p1", plan: next });
+    const error: unknown = await applying.catch((thrown: unknown) => thrown);
+    assert(error instanceof RefusedByDatabase);
+    expect(refusalLine(error.refusal)).toMatch(line);
   });
 });
 

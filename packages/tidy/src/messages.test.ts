@@ -1,6 +1,6 @@
 /**
  * Rewording a message must not change behavior, and a message can quote other people's text. So code decides on codes and data. Only
- * `packages/core/src/released` reads the sentences of released agents and stored rows.
+ * `packages/core/src/stored` reads the sentences that earlier releases stored.
  */
 import { expect, it } from "vitest";
 import { isTest, sourceFiles } from "./source.ts";
@@ -35,7 +35,6 @@ const readingOthers = [
   "apps/console/src/api/errors.ts",
   "packages/core/src/mscs/live/instances.ts",
   "packages/db/src/refusals.ts",
-  "packages/db/src/wall.ts",
   "packages/pacemaker/src/live/failure-log.ts",
   "packages/pacemaker/src/live/shared-reasons.ts",
   "packages/spec/src/explain.ts",
@@ -45,7 +44,7 @@ const readingOthers = [
 const filesWith = (find: (text: string) => string[]): string[] =>
   sourceFiles()
     .filter(({ name }) => /^(packages|apps|agents)\//.test(name) && !isTest(name))
-    .filter(({ name }) => !/^(packages\/(core\/src\/released|testkit)|apps\/lab)\//.test(name))
+    .filter(({ name }) => !/^(packages\/(core\/src\/(released|stored)|testkit)|apps\/lab)\//.test(name))
     .filter(({ text }) => find(text).length > 0)
     .map(({ name }) => name);
 

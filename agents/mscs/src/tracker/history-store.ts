@@ -1,7 +1,8 @@
 /** Persists the failover history across restarts of the agent and the node. */
 import { join } from "node:path";
-import { errorText } from "@bulkhead/core/fleet";
+import { errorText, mapValues } from "@bulkhead/core/fleet";
 import { emptyHistory, type FailoverHistory, stepHistory } from "@bulkhead/core/mscs";
+import { withStepEvents } from "@bulkhead/core/stored";
 import { type Parsed, parsed, unreadable } from "@bulkhead/protocol";
 import { createStateFile, type ModuleContext, thisBoot } from "@bulkhead/runtime";
 
@@ -79,5 +80,17 @@ function parseStoredHistory(plain: unknown): Parsed<StoredHistory> {
   const isValid =
     Array.isArray(records) &&
     [open, groups, resets].every((part) => typeof part === "object" && part !== null);
-  return isValid ? parsed(plain as StoredHistory) : unreadable("missing or invalid fields");
+  if (!isValid) return unreadable("missing or invalid fields");
+  const stored = plain as StoredHistory;
+  if (![...stored.records, ...Object.values(stored.open)].every(hasSteps))
+    return unreadable("a failover has no steps");
+  return parsed({
+    ...stored,
+    records: stored.records.map(withStepEvents),
+    open: mapValues(stored.open, withStepEvents),
+  });
+}
+
+function hasSteps(failover: { steps?: unknown[] } | null): boolean {
+  return Array.isArray(failover?.steps) && !failover.steps.includes(null);
 }

@@ -20,6 +20,7 @@ import type { ControllerOptions } from "./controller.ts";
 import type { ClaimedDatabase } from "./database.ts";
 import { buildApp } from "./http/app.ts";
 import type { Backend, Listeners } from "./http/listeners.ts";
+import { runMigrations } from "./migrations/run-migrations.ts";
 import { channelPath } from "./standby/channel.ts";
 import { acceptStandbys } from "./standby/standby-connections.ts";
 
@@ -78,6 +79,7 @@ export async function becomeActive(options: ActiveOptions, onStop: OnStop): Prom
     health,
   });
   if (options.ownsProcess) onStop(base.failures.catchUnhandled(process));
+  await runMigrations(base);
   const features = await startFeatures(base, roster, {
     recentLog: log,
     databaseUrl: database.url,

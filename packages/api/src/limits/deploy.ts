@@ -3,7 +3,7 @@
 import { isSameJson, isSameName, type Refusal } from "@bulkhead/core/fleet";
 import { coversCluster, outOfScope, type RoleScope } from "@bulkhead/core/people";
 import type { Intent } from "@bulkhead/core/plan";
-import { clusterOfRemoval, maskedLinesOf } from "@bulkhead/core/released";
+import { maskedLinesOf } from "@bulkhead/core/stored";
 import type { DeploymentView, PlanView, Services } from "../context.ts";
 import { forbid } from "../refusal-error.ts";
 import { foreignBackups } from "./backups.ts";
@@ -218,7 +218,7 @@ function ownPlan(view: PlanView, now: RoleScope): Omit<PlanView, "yaml"> {
       ),
       // Every policy lists the addresses of the other tier.
       plan: report.plan && { parent: report.plan.parent, intent, policies: {}, changes },
-      endings: (report.endings ?? []).filter((removal) => coversCluster(now, clusterOfRemoval(removal))),
+      endings: (report.endings ?? []).filter(({ cluster }) => coversCluster(now, cluster)),
       ...(report.maskedLines && {
         maskedLines: Object.fromEntries(
           changes.map((change) => [change.node, maskedLinesOf(report, change)]),

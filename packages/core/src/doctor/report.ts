@@ -1,5 +1,5 @@
 /** Orders risks, applies the admins' acceptances, and gives the verdict. */
-import { acceptedRisk } from "../released/acceptances.ts";
+import { acceptedRisk } from "../stored/acceptances.ts";
 import {
   type ReadinessReport,
   type Risk,

@@ -3,7 +3,7 @@ import { defineMessages, fnv1a, groupBy, type Refusal } from "../fleet/index.ts"
 import { type MscsPolicy, pairChecks, type ValidationTest } from "../mscs/index.ts";
 import { isWallRule } from "../plan/index.ts";
 import { type Place, type Problem, type ProblemCode, problemCodes } from "../problems/index.ts";
-import { digest, findingDigest } from "../released/acceptances.ts";
+import { digest, findingDigest } from "../stored/acceptances.ts";
 import { createRisk, riskId, riskSeverityOf } from "./create.ts";
 import type { Risk } from "./risk.ts";
 

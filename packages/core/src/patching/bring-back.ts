@@ -1,7 +1,6 @@
 /** The last phases of a machine in a patch run: wait until it is healthy, return it, and check that nothing is worse than before. */
 import type { Depth } from "../evidence/index.ts";
-import { type Message, paragraph, render, verbatim } from "../fleet/index.ts";
-import { wasStoredAsText } from "../released/patch-defects.ts";
+import { type Message, paragraph, verbatim } from "../fleet/index.ts";
 import { failsFromOutside } from "../services/index.ts";
 import { canDrain, type Machine, pairsOf, servicesOf } from "./fleet.ts";
 import { say } from "./messages.ts";
@@ -32,9 +31,7 @@ export function newDefect(
 ): Message | null {
   if (!isReporting) return say("silent", name);
   if (standing === "unknown") return say("not-rejoined", name);
-  const isNew = ([key, defect]: [string, Message]) =>
-    !progress.defects.includes(key) && !wasStoredAsText(progress.defects, render(defect));
-  return Object.entries(defects).find(isNew)?.[1] ?? null;
+  return Object.entries(defects).find(([key]) => !progress.defects.includes(key))?.[1] ?? null;
 }
 
 export function giveBack(turn: Turn, progress: Progress): Decision {

@@ -90,8 +90,8 @@ export interface NodeChange {
 /** Something that clients use now and that a plan removes. */
 export interface Removal {
   object: ObjectRef;
-  /** The cluster or pair that loses it. Absent in reports up to version 0.4. */
-  cluster?: string;
+  /** The cluster or pair that loses it. */
+  cluster: string;
   /** Its name in a confirmation prompt, such as "pair data". */
   what: string;
   /** A sentence that includes the effect on clients, without a final period. */

@@ -23,15 +23,6 @@ export function foreignVipOf({ kind, claim, text }: HostProblem): string | null 
     : null;
 }
 
-/** One per kind, and one per address conflict. Incidents store it, so it has the wording of the releases. */
-export function findingKey({ kind, claim, text }: HostProblem): string {
-  if (claim === undefined) return kind === "duplicate-vip" ? `${kind} ${text}` : kind;
-  const { vip, mac, host, reporter } = claim;
-  return host === null
-    ? `${kind} Another machine claims the virtual IP ${vip}: ${mac}.`
-    : `${kind} ${host} also answers for the virtual IP ${vip}, although ${reporter} does not hear it.`;
-}
-
 /** The findings of other kinds name no peer, but can quote a program's output. */
 const kindsWithPeers =
   /^(wrong-key|deaf|one-way|partial-mesh|duplicate-(host-id|vip)|policy-differs|rule-count-mismatch|unnamed-host|cluster-mac-blocked|beats-blocked|two-coordinators)$/;

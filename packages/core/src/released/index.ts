@@ -3,7 +3,5 @@
  * (packages/tidy/src/messages.test.ts). The patterns are those of the releases, so they never follow a rewording.
  */
 
-export * from "./claims.ts";
 export * from "./hosts.ts";
 export * from "./messages.ts";
-export * from "./plans.ts";

@@ -73,8 +73,8 @@ export function isProbed({ probe, mode }: PortRule): boolean {
 }
 
 /**
- * Whether a client stays on its host while it has an open connection there. This applies only to rules with a port list: older
- * agents would also answer such a client, but a cluster that uses a port list has no older agents.
+ * Whether a client stays on its host while it has an open connection there. This applies only to rules with a port list, because
+ * all hosts of a cluster must agree on it, also during an update.
  */
 export function keepsSessions(rule: RulePorts & Pick<PortRule, "protocol" | "affinity">): boolean {
   return rule.morePorts !== undefined && rule.protocol !== "udp" && rule.affinity !== "none";

@@ -20,7 +20,7 @@ export function rangesOf({ startPort, endPort, morePorts = [] }: RulePorts): Por
   return [{ startPort, endPort }, ...morePorts];
 }
 
-/** Extracts the port fields of a rule. `morePorts` is omitted unless there is a list, because older agents reject it. */
+/** Extracts the port fields of a rule. `morePorts` is omitted unless there is a list, because the policy's digest must not change. */
 export function portsOf({ startPort, endPort, morePorts = [] }: RulePorts): RulePorts {
   return { startPort, endPort, ...(morePorts.length > 0 ? { morePorts } : {}) };
 }

@@ -1,9 +1,11 @@
 /** The active plan. Applying one is a compare-and-set on the head, and replaces the claims that enforce the wall. */
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { Plan } from "@bulkhead/core/plan";
-import { addressClaims, nodeClaims } from "@bulkhead/core/released";
 import { type Client, toDate, toJsonText } from "../client.ts";
+import { RefusedByDatabase } from "../errors.ts";
 import type { Node } from "../generated/client.ts";
+import { isExclusionViolation } from "../refusals.ts";
+import { addressClaims, addressConflict, nodeClaims } from "../wall.ts";
 import { type DeploymentRow, deploymentFromRow, planFromRow } from "./plans.ts";
 import { stalePlan, unknownNode } from "./refusals.ts";
 
@@ -120,6 +122,12 @@ async function replaceClaims(client: Client, plan: Plan): Promise<Refusal | null
   await client.nodeClaim.deleteMany();
   await client.addressClaim.deleteMany();
   await client.nodeClaim.createMany({ data: nodes });
-  await client.addressClaim.createMany({ data: addressClaims(plan) });
+  const addresses = addressClaims(plan);
+  try {
+    await client.addressClaim.createMany({ data: addresses.map(({ address, use }) => ({ address, use })) });
+  } catch (error) {
+    const refusal = isExclusionViolation(error) && addressConflict(addresses);
+    throw refusal ? new RefusedByDatabase(refusal) : error;
+  }
   return null;
 }

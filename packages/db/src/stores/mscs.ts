@@ -119,6 +119,12 @@ export function mscsHistory(client: Client) {
         update: data,
       });
     },
+    /** Those that versions up to 0.4 stored. */
+    failoversWithoutEvents() {
+      return client.$queryRaw<{ pair: string; record: FailoverRecord }[]>`
+        select "pair", "body" as record from "MscsFailover"
+        where jsonb_path_exists("body", '$.steps[*] ? (!exists(@.event))')`;
+    },
     /** Deletes failovers and finished operations that began before `at`. Validation reports are kept. */
     async forgetBefore(at: number) {
       const old = { startedAt: { lt: toDate(at) } };

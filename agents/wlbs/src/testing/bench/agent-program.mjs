@@ -17,8 +17,7 @@ const writeLog = (fields, text) =>
 
 process.stdout.on("error", () => process.exit(0));
 mkdirSync(stateDir, { recursive: true });
-// `--half` may name a bundle from 0.2 or earlier, which exports `createWlbsHalf`.
-const { createWlbsHalf, createWlbsModule = createWlbsHalf } = await import(pathToFileURL(modulePath).href);
+const { createWlbsModule } = await import(pathToFileURL(modulePath).href);
 
 const clock = {
   nowMs: () => Date.now(),

@@ -5,7 +5,6 @@ import type { NodesFeature } from "../nodes/feature.ts";
 import { AgentUpdates } from "./agent-updates.ts";
 import { servedRelease } from "./served-release.ts";
 import { agentUpdatesService } from "./service.ts";
-import { importLegacyUpdate } from "./update-job.ts";
 
 export interface AgentUpdatesFeature extends Feature {
   updates: AgentUpdates;
@@ -16,7 +15,6 @@ export async function startAgentUpdates(
   { nodes: { hub, safety }, jobs: { runner } }: { nodes: NodesFeature; jobs: JobsFeature },
 ): Promise<AgentUpdatesFeature> {
   const { db, fleetCache, secrets } = base;
-  await base.failures.load("the agent update of an earlier version", importLegacyUpdate(db, fleetCache));
   const { signingKey } = secrets;
   const options = { ...base, hub, safety, runner, signingKey, readRelease: servedRelease };
   const updates = new AgentUpdates(options, (await db.jobs.latest("agent-update")).at(-1) ?? null);

@@ -32,7 +32,7 @@ const ended: FailoverRecord = {
   detail: "db-1 was lost and fenced by db-2",
   endedAt: at + 3_200,
   outcome: "online",
-  steps: [{ at: at + 500, node: "db-2", text: "db-1 was fenced" }],
+  steps: [{ at: at + 500, node: "db-2", text: "db-1 was fenced", event: { code: "fenced", subject: null } }],
 };
 
 function report(name: string, failovers: FailoverRecord[]): void {

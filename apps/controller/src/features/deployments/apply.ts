@@ -10,8 +10,8 @@ import { getOwn, type Refusal } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
 import { coversCluster, type Grant } from "@bulkhead/core/people";
 import { isInClusters, type NodePolicy, type Plan, type PlanReport } from "@bulkhead/core/plan";
-import { maskedLinesOf, wordedLike } from "@bulkhead/core/released";
 import { withoutLiteralsOf } from "@bulkhead/core/secrets";
+import { maskedLinesOf } from "@bulkhead/core/stored";
 import { type Db, type DeploymentRow, type PlanRow, RefusedByDatabase, type Tx } from "@bulkhead/db";
 import type { BundleSecrets } from "@bulkhead/protocol";
 import type { SerialQueue } from "@bulkhead/runtime";
@@ -160,6 +160,12 @@ async function checkRequest(
     return { refusals: [planStale(row.id, "inputs")] };
   const refusals = clockRefusals(plan, applier.live);
   return refusals.length > 0 ? { refusals } : { row, plan, scope };
+}
+
+/** A plan's hash covers its sentences, but a stored plan must stay valid if an upgrade rewords them. */
+function wordedLike(plan: Plan, stored: Plan): Plan {
+  const changes = plan.changes.map((change, at) => ({ ...change, lines: stored.changes[at]?.lines ?? [] }));
+  return { ...plan, changes };
 }
 
 /** The plan's scope, narrowed to the role of the user who applies it. */

@@ -12,7 +12,6 @@ import { Reissuer } from "./reissue.ts";
 import { isWithheld } from "./restored-bundles.ts";
 import { startRollback } from "./rollback.ts";
 import { Rollouts } from "./rollout.ts";
-import { importLegacyRollouts } from "./rollout-job.ts";
 import { deploymentsService, intentService, plansService } from "./service.ts";
 
 export interface DeploymentsFeature extends Feature {
@@ -61,7 +60,6 @@ export async function startDeployments(
     );
   runner.register(rollouts);
   monitor.deploymentStepOf = (cluster) => rollouts.stepOf(cluster);
-  await importLegacyRollouts(base.db);
   const options = { ...base, applier, runner };
   const services = {
     intent: intentService(options),

@@ -105,12 +105,6 @@ export async function loadRollout(db: Pick<Db, "deployments" | "plans">, id: str
   return { deployment, plan, former: null };
 }
 
-/** Creates jobs for the deployments that version 0.1 or 0.2 left running. */
-export async function importLegacyRollouts(db: Pick<Db, "deployments" | "plans" | "jobs">): Promise<void> {
-  for (const { id } of await db.deployments.unfinished())
-    if (!(await db.jobs.get(id))) await storeRollout(db, await loadRollout(db, id));
-}
-
 /** A node that leaves a cluster changes that cluster too. A witness is locked by name, because it may serve other pairs. */
 function stepOf({ title, cluster, nodes }: Lane, former: Plan | null): NewStep {
   const left = nodes

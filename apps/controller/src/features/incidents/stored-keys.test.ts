@@ -1,8 +1,8 @@
-/** Open incidents survive an upgrade only if each problem keeps its key. The expected keys are those that version 0.2 computes. */
+/** Open incidents and accepted risks survive an upgrade only if each problem keeps its key. The expected keys are those that version 0.2 computes. */
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { ClusterView, MscsPolicy } from "@bulkhead/core/mscs";
 import { sampleGroupView, samplePair, sampleView } from "@bulkhead/core/mscs/testing/sample";
-import type { WlbsStatus } from "@bulkhead/core/wlbs";
+import type { HostProblem, WlbsStatus } from "@bulkhead/core/wlbs";
 import { samplePolicy } from "@bulkhead/core/wlbs/testing/sample";
 import { expect, it } from "vitest";
 import { ChangeFeed } from "../../base/change-feed.ts";
@@ -85,8 +85,10 @@ function keysOf({ host, view, pair, offline = [], refusal }: Fault): string[] {
     .sort();
 }
 
-const finding = (kind: string): Fault => ({
-  host: { findings: [{ kind, severity: "error", text: "Text.", cure: "Fix.", evidence: [], since: 1 }] },
+const finding = (kind: string, more: Pick<HostProblem, "claim"> = {}): Fault => ({
+  host: {
+    findings: [{ kind, severity: "error", text: "Text.", cure: "Fix.", evidence: [], since: 1, ...more }],
+  },
 });
 const secondNode = (state: "down" | "unclean"): Fault => ({
   view: { nodes: sampleView().nodes.map((node) => (node.name === "db-2" ? { ...node, state } : node)) },
@@ -105,7 +107,13 @@ it.each<[Fault, ...string[]]>([
   [{ host: { rules: [ruleView({ health: "failing", ownedCount: 0 })] } }, "wlbs web/probe http web-2"],
   [finding("wrong-key"), "wlbs web/wrong-key"],
   [finding("from-the-future"), "wlbs web/from-the-future"],
-  [finding("duplicate-vip"), "wlbs web/duplicate-vip Text."],
+  [
+    finding("duplicate-vip", {
+      claim: { vip: "192.0.2.100", mac: "52:54:00:00:00:01", host: null, reporter: "web-2" },
+    }),
+    "wlbs web/duplicate-vip Another machine claims the virtual IP 192.0.2.100: 52:54:00:00:00:01.",
+    "wlbs web/service http",
+  ],
   [{ refusal }, "node spare/refusal spare"],
   [
     { offline: ["witness-1"], ...witness(null, null) },

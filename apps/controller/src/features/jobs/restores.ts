@@ -16,7 +16,7 @@ export interface Restore {
 export const noRestore: Restore = { at: 0, held: [], storageId: null, lostEvent: null };
 
 /**
- * Call it after the features have imported the unfinished work of earlier versions. `bulkhead server restore` leaves a mark. A dump
+ * Call it after the migrations have imported the unfinished work of earlier versions. `bulkhead server restore` leaves a mark. A dump
  * that other tools load has new tables. A copy of the files lacks `lostEvent`, the hash of an audit event that this controller has seen.
  */
 export async function detectRestore(

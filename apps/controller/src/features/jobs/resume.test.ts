@@ -163,7 +163,7 @@ async function storeAsVersion02({ by, startedAt }: JobView): Promise<string> {
       drop table "JobOutput", "JobStep", "Job";
       alter table "Deployment" add column "halts" jsonb not null default '[]';
       delete from _prisma_migrations where migration_name like '%_jobs' or migration_name like '%_job_output';
-      delete from "Setting" where "key" = 'last-restore';
+      delete from "Setting" where "key" = 'last-restore' or "key" like 'migrated %';
       insert into "Setting" values ('agent-update', '${JSON.stringify({ release: newRelease(), nodes })}')
         on conflict ("key") do update set "value" = excluded."value"`);
   const file = join(rig.dataDir, "secrets/cluster-secrets.json");

@@ -4,7 +4,7 @@ import type { DeploymentsFeature } from "../deployments/feature.ts";
 import type { JobsFeature } from "../jobs/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
 import { KeyRotations } from "./key-rotation.ts";
-import { importRotations } from "./rotation-job.ts";
+import { recoverRotations } from "./rotation-job.ts";
 
 export interface KeyRotationFeature extends Feature {
   rotations: KeyRotations;
@@ -20,7 +20,7 @@ export async function startKeyRotation(
   base: Base,
   { nodes: { hub }, jobs: { runner }, deployments: { applier } }: Uses,
 ): Promise<KeyRotationFeature> {
-  await importRotations(base, applier.clusterSecrets);
+  await recoverRotations(base, applier.clusterSecrets);
   const options = { applier, runner, isOnline: (node: string) => hub.isOnline(node) };
   const rotations = new KeyRotations(options, await base.db.jobs.latest("key-rotation"));
   runner.register(rotations);

@@ -1,9 +1,10 @@
 /** The job of a key rotation, with one step per phase. It stores key IDs only. The keys stay in `ClusterSecrets`. */
+import type { KeyRotation } from "@bulkhead/api";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import type { Base } from "../../base/feature.ts";
 import { wlbsClusters } from "../../base/plan-clusters.ts";
 import { newJob } from "../jobs/job-kind.ts";
-import type { ClusterSecrets, LegacyRotation } from "../secrets/cluster-secrets.ts";
+import type { ClusterSecrets } from "../secrets/cluster-secrets.ts";
 
 const stepNames = { add: "Accept the new key", sign: "Sign with the new key", drop: "Delete the old key" };
 const phases = ["add", "sign", "drop"] as const;
@@ -31,8 +32,11 @@ export function keyIdsIn(phase: Phase, keyId: number, current: readonly number[]
   return phase === "sign" ? [keyId, ...current.filter((id) => id !== keyId)] : [keyId];
 }
 
+export type RotationState = Pick<KeyRotation, "keyId" | "step" | "startedAt" | "stepSince" | "by"> &
+  Pick<StepProgress, "generations">;
+
 /** A job that starts at `step`. The steps before it are marked as done. */
-function rotationJob(cluster: string, rotation: LegacyRotation): JobRow {
+export function rotationJob(cluster: string, rotation: RotationState): JobRow {
   const { keyId, by, startedAt, step, stepSince, generations } = rotation;
   const first = step === "done" ? phases.length : phases.indexOf(step);
   return newJob({
@@ -65,27 +69,21 @@ export function jobForKeys(
 }
 
 /**
- * Creates jobs for the rotations that version 0.1 or 0.2 recorded next to the keys, and for clusters that have two keys but no
- * running job. The latter happens after a crash between storing key and job, or when only the database was restored.
+ * Creates jobs for the clusters that have two keys but no running job. That happens after a crash between storing key and job, or
+ * when only the database was restored.
  */
-export async function importRotations(
+export async function recoverRotations(
   { db, fleetCache, clock }: Base,
   clusterSecrets: ClusterSecrets,
 ): Promise<void> {
   const latest = new Map((await db.jobs.latest("key-rotation")).map((job) => [job.subject, job]));
-  const store = async (job: JobRow) => {
-    await db.jobs.put({ jobs: [job], steps: job.steps });
-    latest.set(job.subject, job);
-  };
-  for (const [cluster, rotation] of Object.entries(clusterSecrets.legacyRotations))
-    if (!latest.has(cluster)) await store(rotationJob(cluster, rotation));
-  await clusterSecrets.removeLegacyRotations();
   for (const { cluster } of wlbsClusters(fleetCache.applied?.plan)) {
     const keyIds = clusterSecrets.heartbeatKeyIds(cluster);
     const job = latest.get(cluster);
     // A rotation that was canceled after a restore keeps both keys.
     const isCanceled = job?.state === "canceled" && keyIdOf(job) === Math.max(...keyIds);
-    if (keyIds.length > 1 && job?.state !== "running" && !isCanceled)
-      await store(jobForKeys(cluster, keyIds, { by: "controller", now: clock.nowMs() }));
+    if (keyIds.length <= 1 || job?.state === "running" || isCanceled) continue;
+    const recovered = jobForKeys(cluster, keyIds, { by: "controller", now: clock.nowMs() });
+    await db.jobs.put({ jobs: [recovered], steps: recovered.steps });
   }
 }

@@ -5,7 +5,6 @@
 
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import type { KeyRotation } from "@bulkhead/api";
 import { getOwn } from "@bulkhead/core/fleet";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import type { BundleSecrets } from "@bulkhead/protocol";
@@ -19,13 +18,6 @@ import {
   makeAuthority,
   makeCertificate,
 } from "./witness-certificates.ts";
-
-/** The progress of a key rotation, as versions 0.1 and 0.2 stored it in this file. */
-export interface LegacyRotation
-  extends Pick<KeyRotation, "keyId" | "step" | "startedAt" | "stepSince" | "by"> {
-  /** The generation of each host's bundle for this step. Null until the bundles are issued. */
-  generations: Record<string, number> | null;
-}
 
 /** The copy that standby controllers read. */
 export interface SharedCopy {
@@ -52,7 +44,6 @@ interface Stored {
   witnessTls?: Authority;
   /** Absent until Bulkhead backs up a database. */
   backupTls?: Authority;
-  rotations?: Record<string, LegacyRotation>;
 }
 
 /** 256 bits for the heartbeat key, and 1024 for Corosync (corosync-keygen allows 1024 to 32768). */
@@ -179,17 +170,6 @@ export class ClusterSecrets {
     );
     const keyed = [...Object.values(heartbeatKeys).flat(), ...certificates];
     return [...keyed.map(({ key }) => key), ...Object.values(corosyncAuthkeys)];
-  }
-
-  /** By cluster. */
-  get legacyRotations(): Readonly<Record<string, LegacyRotation>> {
-    return this.#stored.rotations ?? {};
-  }
-
-  async removeLegacyRotations(): Promise<void> {
-    if (!this.#stored.rotations) return;
-    delete this.#stored.rotations;
-    await this.#save();
   }
 
   /** Serialized, so that two bundles in one deployment cannot create two certificate authorities. */

@@ -51,7 +51,7 @@ function newestFailovers(reports: readonly NodeReport[], from: string, live: Liv
     .map(({ node, status }) =>
       (status?.failovers ?? [])
         .filter((record, index, all) => all.findIndex(({ group }) => group === record.group) === index)
-        .map((record) => byOurClock(record, live.get(node))),
+        .map((record) => byOurClock(fromReported(record), live.get(node))),
     );
   return own.map((record) => withPeersRecord(record, peers, from));
 }
@@ -60,7 +60,7 @@ function byOurClock(record: FailoverRecord, reporter: LiveNode | null): Failover
   const aheadMs = reporter?.clockSkew.aheadMs() ?? 0;
   const { startedAt, endedAt, steps } = record;
   return {
-    ...fromReported(record),
+    ...record,
     startedAt: startedAt - aheadMs,
     endedAt: endedAt === null ? null : endedAt - aheadMs,
     steps: steps.map((step) => ({ ...step, at: step.at - aheadMs })),

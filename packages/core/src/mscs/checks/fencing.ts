@@ -3,7 +3,7 @@
 import { fixWith } from "../../fixes/fix.ts";
 import { defineMessages, formatList, type Message, termPort } from "../../fleet/index.ts";
 import { isReportedOff } from "../../released/fence-devices.ts";
-import { gapKeys } from "../../released/gap-keys.ts";
+import { gapKeys } from "../../stored/problem-keys.ts";
 import { attemptParameter, limitedAttempts } from "../fencing/attempts.ts";
 import { fenceDevicesOf, fenceOrder, fencingSummary, watchdogId } from "../fencing/devices.ts";
 import { groupObstacles, groupsBehindFencing } from "../fencing/group-obstacles.ts";

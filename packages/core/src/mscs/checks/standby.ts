@@ -2,7 +2,7 @@
 
 import { fixWith } from "../../fixes/fix.ts";
 import { defineMessages, type Message, render, serviceId, termPort } from "../../fleet/index.ts";
-import { gapKeys } from "../../released/gap-keys.ts";
+import { gapKeys } from "../../stored/problem-keys.ts";
 import { usesWitnessTerm } from "../fencing/needs.ts";
 import { faultText, type ReportedFault, riskOf } from "../live/instances.ts";
 import { withoutTrials } from "../live/trials.ts";

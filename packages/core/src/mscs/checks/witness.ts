@@ -1,7 +1,7 @@
 /** Checks that a pair has a witness, and that it votes. */
 
 import { defineMessages, type Message } from "../../fleet/index.ts";
-import { gapKeys } from "../../released/gap-keys.ts";
+import { gapKeys } from "../../stored/problem-keys.ts";
 import type { MscsPolicy } from "../types.ts";
 import { type Inspection, installHint, splitBrainResult } from "../validation/facts.ts";
 import type { NodeFacts, WitnessFacts, WitnessReachFact } from "../validation/node-facts.ts";

@@ -1,6 +1,7 @@
 /** The history of failovers: every change of a group's owner, with cause, steps and times. */
 import * as z from "zod";
 import { count, name, rows, sentence } from "../../fleet/schema-parts.ts";
+import { withStepEvents } from "../../stored/failover-steps.ts";
 
 /** Causes that older controllers would reject in `cause`, mapped to the closest one they support. */
 const laterCauses = { "node-shutdown": "pause", "power-loss": "pair-start" } as const;
@@ -44,7 +45,7 @@ export const failover = z.object({
       at: count,
       node: name.nullable(),
       text: sentence,
-      /** What happened, and to which resource or by which node. Absent in records of agents up to 0.4. */
+      /** What happened, and to which resource or by which node. Absent only in a node's record from version 0.4 or earlier. */
       event: z.object({ code: name, subject: name.nullable() }).exactOptional(),
     }),
   ),
@@ -59,5 +60,5 @@ export function toReported(record: FailoverRecord): FailoverRecord {
 }
 
 export function fromReported({ laterCause, ...record }: FailoverRecord): FailoverRecord {
-  return { ...record, cause: laterCause ?? record.cause };
+  return withStepEvents({ ...record, cause: laterCause ?? record.cause });
 }

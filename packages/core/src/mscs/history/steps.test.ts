@@ -1,5 +1,6 @@
 /** The step text for each Pacemaker event. */
 import { expect, it } from "vitest";
+import { withStepEvents } from "../../stored/failover-steps.ts";
 import { readAlertLine } from "../pacemaker/alerts.ts";
 import { addAlertSteps, addStep } from "./steps.ts";
 
@@ -31,9 +32,8 @@ it("ignores canceled operations and passing checks", () => {
 
 it("lists a change that a view shows late only once, but keeps one that happened twice", () => {
   const timesOf = (...steps: [number, string][]) =>
-    steps
-      .map(([at, text]) => ({ at, node: "n1", text }))
-      .reduce(addStep, [])
+    withStepEvents({ steps: steps.map(([at, text]) => ({ at, node: "n1", text })) })
+      .steps.reduce(addStep, [])
       .map(({ at }) => at);
   expect(timesOf([1_000, "ip is online"], [9_000, "ip is online"])).toEqual([1_000]);
   expect(timesOf([1_000, "ip is online"], [2_000, "ip is offline"], [9_000, "ip is online"])).toHaveLength(3);

@@ -1,7 +1,7 @@
 /** Builds the steps of a failover. Alerts give exact times but cover only this node; views fill in the rest. */
 
+import { present } from "../../fleet/assert.ts";
 import { getOwn } from "../../fleet/records.ts";
-import { eventOf } from "../../released/failovers.ts";
 import { instanceOn } from "../live/instances.ts";
 import type { ClusterView, GroupView, InstanceView, NodeState, ResourceView } from "../live/view.ts";
 import type { AlertEvent } from "../pacemaker/alerts.ts";
@@ -26,6 +26,8 @@ export function resourcesOf(group: GroupView): Map<string, string> {
     ]),
   );
 }
+
+const eventOf = ({ event }: Step): NonNullable<Step["event"]> => present(event, "the event of a step");
 
 /** Whether both report the same, at whatever time. */
 export function isSameStep(a: Step, b: Step): boolean {

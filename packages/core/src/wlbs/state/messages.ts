@@ -82,7 +82,7 @@ export interface Heartbeat extends Envelope {
   mac: string | null;
   stage: Stage;
   draining: boolean;
-  /** Set during the failback delay. Older agents reject it, but a cluster with a delay has none. */
+  /** Set during the failback delay. */
   waiting?: true;
   /** Whether this host's kernel owns no buckets, so that no peer has to wait for its lease to expire. */
   clear: boolean;
@@ -102,7 +102,7 @@ export interface Heartbeat extends Envelope {
   failing: number;
   /**
    * The workers that may be running on this host, absent if there are none. Once the phase is `applied`, bit n is worker n of the policy in
-   * `view`. Older agents reject it, but a cluster with workers has none.
+   * `view`.
    */
   workers?: number;
   /** The version of this host's newest exceptions, or 0 if it never had any. A host needs them before it takes buckets. */

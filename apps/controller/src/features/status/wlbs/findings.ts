@@ -2,7 +2,8 @@
 
 import type { ClusterFinding } from "@bulkhead/api";
 import { formatList, groupBy } from "@bulkhead/core/fleet";
-import { findingKey, peersOf } from "@bulkhead/core/released";
+import { peersOf } from "@bulkhead/core/released";
+import { findingKey } from "@bulkhead/core/stored";
 import type { HostProblem, WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { HostReport } from "../../../base/reports/host-reports.ts";
 

@@ -13,8 +13,9 @@ import {
   type ProblemFacts,
   type Wording,
 } from "@bulkhead/core/problems";
-import { findingKey, stopCommandOf, withActions } from "@bulkhead/core/released";
+import { stopCommandOf, withActions } from "@bulkhead/core/released";
 import { suspectOf, unitOf } from "@bulkhead/core/services";
+import { findingKey } from "@bulkhead/core/stored";
 import { formatRuleTarget, hasBadLink, isMissedByPeers } from "@bulkhead/core/wlbs";
 
 type Cluster = Omit<WlbsSnapshot, "why">;

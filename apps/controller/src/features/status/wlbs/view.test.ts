@@ -225,9 +225,11 @@ describe("findings", () => {
       evidence: ["x"],
       since: 9,
       text: `Another machine claims the virtual IP ${vip}: 52:54:00:00:00:01.`,
+      claim: { vip, mac: "52:54:00:00:00:01", host: null, reporter: "web-1" },
     });
     const warning: HostProblem = {
-      ...claim(""),
+      cure: "Find it.",
+      evidence: ["x"],
       kind: "foreign-cluster",
       severity: "warn",
       text: "w",

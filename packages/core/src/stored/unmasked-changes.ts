@@ -1,20 +1,7 @@
-/** Plans and their reports, as versions up to 0.4 stored them. */
+/** Masks the secrets in the changes that versions up to 0.4 wrote into plans and audit events, which the controller cannot rewrite. */
 import { getOwn, mask } from "../fleet/index.ts";
-import type { NodeChange, Plan, PlanReport, Removal } from "../plan/index.ts";
+import type { NodeChange, PlanReport } from "../plan/index.ts";
 import { isSecretName, isSecretValue, secretRanges, withoutReferences } from "../secrets/index.ts";
-
-const clusterInRemoval =
-  /^(?:WLBS cluster|pair|(?:host|virtual IP|node|group) \S+ (?:leaves WLBS cluster|leaves pair|of pair)|port rule \S+ of|resource \S+ of group \S+ in) ([^\s:]+)/;
-
-export function clusterOfRemoval({ cluster, text }: Removal): string {
-  return cluster ?? clusterInRemoval.exec(text)?.[1] ?? "";
-}
-
-/** A plan's hash covers its sentences, but a stored plan must stay valid if an upgrade rewords them. */
-export function wordedLike(plan: Plan, stored: Plan): Plan {
-  const changes = plan.changes.map((change, at) => ({ ...change, lines: stored.changes[at]?.lines ?? [] }));
-  return { ...plan, changes };
-}
 
 /** A change of a report's plan, without secrets. */
 export function maskedLinesOf({ maskedLines }: PlanReport, { node, lines }: NodeChange): string[] {

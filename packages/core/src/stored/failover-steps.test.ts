@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { addAlertSteps } from "../mscs/history/steps.ts";
 import type { AlertEvent } from "../mscs/pacemaker/alerts.ts";
-import { eventOf } from "./failovers.ts";
+import { withStepEvents } from "./failover-steps.ts";
 
 const tasks = ["start", "stop", "promote", "demote", "monitor", "asyncmon"];
 const alerts = [0, 1].flatMap((rc) => [
@@ -22,5 +22,5 @@ it("reads the text of each step as the event that a new agent sends with it", ()
     addAlertSteps([], [{ at: 0, node: "db-1", status: 0, ...alert } as AlertEvent], about),
   );
   expect(new Set(steps.map(({ event }) => event?.code)).size).toBe(14);
-  for (const { event, ...step } of steps) expect(eventOf(step)).toEqual(event);
+  expect(withStepEvents({ steps: steps.map(({ event: _, ...step }) => step) })).toEqual({ steps });
 });

@@ -1,7 +1,10 @@
 /**
- * Keys of the protection gaps that version 0.2 already reported. It stored the start of each message as the key in open incidents, so these
- * strings must not change, or those incidents would close and reopen during an upgrade. They are never shown.
+ * Problem keys that began as sentences in version 0.2. They must never change: open incidents store them, and the ID under which an admin
+ * accepts a risk is a digest of its problem's key.
  */
+import type { HostProblem } from "../wlbs/types.ts";
+
+/** The protection gaps of a pair. */
 export const gapKeys = {
   noFencing: "There is no fencing",
   fencingDisabled: "Fencing is switched off in Pacemaker (stonith-enabled). Revert this change.",
@@ -16,3 +19,12 @@ export const gapKeys = {
   nodeEvicted: (node: string): string => `${node} is no member of the pair (evicted, or not joined yet)`,
   nodeDown: (node: string, state: string): string => `${node} is ${state === "unclean" ? "lost" : state}`,
 };
+
+/** A front host's finding: one key per kind, and one per address conflict. */
+export function findingKey({ kind, claim }: HostProblem): string {
+  if (claim === undefined) return kind;
+  const { vip, mac, host, reporter } = claim;
+  return host === null
+    ? `${kind} Another machine claims the virtual IP ${vip}: ${mac}.`
+    : `${kind} ${host} also answers for the virtual IP ${vip}, although ${reporter} does not hear it.`;
+}

@@ -1,4 +1,7 @@
-/** The steps of failovers, as agents up to version 0.4 report and store them. */
+/**
+ * Up to version 0.4, the steps of a failover had only a sentence. Such records enter from the database once, from a node's file, and
+ * from the reports of agents 0.6.0, which pass on their files unchanged.
+ */
 import type { FailoverRecord } from "../mscs/history/failovers.ts";
 
 type Step = FailoverRecord["steps"][number];
@@ -23,8 +26,14 @@ const patterns: Record<string, RegExp> = {
   "not-fenced": /^Fencing it (?:by (\S+) )?failed$/,
 };
 
-export function eventOf({ event, text }: Step): NonNullable<Step["event"]> {
-  if (event) return event;
+export function withStepEvents<Failover extends { steps: Step[] }>(failover: Failover): Failover {
+  return {
+    ...failover,
+    steps: failover.steps.map((step) => (step.event ? step : { ...step, event: eventOf(step) })),
+  };
+}
+
+function eventOf({ text }: Step): NonNullable<Step["event"]> {
   for (const [code, pattern] of Object.entries(patterns)) {
     const match = pattern.exec(text);
     if (match) return { code, subject: match[1] ?? null };

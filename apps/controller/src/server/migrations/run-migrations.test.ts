@@ -1,0 +1,44 @@
+/** `features/jobs/resume.test.ts` covers the unfinished jobs of version 0.2. */
+import type { FailoverRecord } from "@bulkhead/core/mscs";
+import { expect, it } from "vitest";
+import type { Outputs } from "../../testing/rig.ts";
+import { startStory } from "../../testing/story.ts";
+
+const story = startStory();
+const at = Date.now() - 86_400_000;
+
+/** As version 0.4 stored it. */
+const failover: FailoverRecord = {
+  id: "sql 1000",
+  group: "sql",
+  cause: "node-lost",
+  detail: "db-1 was lost",
+  from: "db-1",
+  to: "db-2",
+  startedAt: at,
+  endedAt: at + 900,
+  outcome: "online",
+  steps: [
+    { at, node: "db-1", text: "Fenced by db-2" },
+    { at: at + 900, node: "db-2", text: "ip is online" },
+  ],
+};
+
+it("adds the events to stored failovers, once per database", async () => {
+  await story.deployAll();
+  const stored = async () => {
+    await story.rig.restart();
+    const { data } = await story.rig.query<Outputs["mscs"]["history"]>("mscs.history", { cluster: "data" });
+    return data.map(({ outage: _, ...record }) => record);
+  };
+  await story.store((tx) => tx.mscs.endFailover("data", failover));
+  expect(await stored()).toEqual([failover]);
+  // A database of an earlier version has no mark.
+  await story.store((tx) => tx.settings.set("migrated failovers", "false"));
+  const [fenced, online] = failover.steps;
+  const steps = [
+    { ...fenced, event: { code: "fenced", subject: "db-2" } },
+    { ...online, event: { code: "online", subject: "ip" } },
+  ];
+  expect(await stored()).toEqual([{ ...failover, steps }]);
+});

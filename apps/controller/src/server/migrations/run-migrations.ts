@@ -1,0 +1,35 @@
+/**
+ * One-way migrations of stored data that need the controller's code. Those that SQL can do are in `prisma/migrations`.
+ *
+ * They run when a controller becomes active, before its features read their state. Only one controller holds the database, so a standby
+ * never runs them at the same time. A setting marks each finished migration. It is part of every backup, so a restored older database is
+ * migrated again. A crash can come between a migration and its mark, so each must be safe to repeat.
+ */
+import { withStepEvents } from "@bulkhead/core/stored";
+import type { Base } from "../../base/feature.ts";
+import { importAgentUpdate, importKeyRotations, importRollouts } from "./unfinished-jobs.ts";
+
+/** Never rename one: its name is in its mark. */
+const migrations: Record<string, (base: Base) => Promise<void>> = {
+  rollouts: importRollouts,
+  "key rotations": importKeyRotations,
+  "agent update": importAgentUpdate,
+  failovers: addFailoverEvents,
+};
+
+/** A migration that fails becomes a problem, and runs again at the next start. */
+export async function runMigrations(base: Base): Promise<void> {
+  const { db, failures } = base;
+  for (const [name, migrate] of Object.entries(migrations)) {
+    const mark = `migrated ${name}`;
+    if ((await db.settings.get(mark)) === "true") continue;
+    const migrating = migrate(base).then(() => db.notes.set(mark, "true"));
+    await failures.load(`the ${name} of an earlier version`, migrating);
+  }
+}
+
+/** Up to version 0.4, the steps of a failover had only a sentence. */
+async function addFailoverEvents({ db }: Base): Promise<void> {
+  for (const { pair, record } of await db.mscs.failoversWithoutEvents())
+    await db.mscs.noteFailover(pair, withStepEvents(record));
+}
