@@ -1,4 +1,5 @@
 /** Serializes an agent's message so that the controller accepts it. The controller closes the link on an invalid one. */
+import { createRefusal } from "@bulkhead/core/fleet";
 import { frameBytesMax } from "./limits.ts";
 import { type ToController, toController } from "./link.ts";
 import { parseToController } from "./parse.ts";
@@ -40,13 +41,10 @@ function substituteFor(frame: ToController, problem: string): ToController | nul
     return { ...frame, result: { code: "failed", message: message.trim() } };
   }
   if (frame.type !== "bundleResult" || frame.refusal === null) return null;
-  const refusal = {
-    rule: "B-bundle-apply",
-    severity: "error" as const,
-    objects: [],
+  const refusal = createRefusal("B-bundle-apply", [], {
     message: shortenText(frame.refusal.message, 4096),
     reason: shortenText(frame.refusal.reason, 4096),
-    cure: "See the agent's log on the node.",
-  };
+    fix: "See the agent's log on the node.",
+  });
   return { ...frame, refusal };
 }

@@ -118,3 +118,13 @@ it.each([
   [String.raw`fix?.replace(/\.$/, "")`, 0],
   ["plannedCauses.includes(cause)", 0],
 ])("counts the comparisons and edits in %s", (line, count) => expect(handledIn(line)).toHaveLength(count));
+
+/** A text under the key `cure`, or a variable or function with that word. */
+const writesCure = /\bcure:\s*["'`]|\b(?:const|let) cure\b|\bcure[A-Z]|(?:\b|[a-z])Cure\b/;
+
+it("code calls a fix `fix`, and leaves the published key `cure` to the constructors of its records", () =>
+  expect(filesWith((text) => writesCure.exec(text) ?? [])).toEqual([
+    "apps/controller/src/features/deployments/planning/make-plan.ts",
+    "packages/core/src/secrets/literals.ts",
+    "packages/db/src/refusals.ts",
+  ]));

@@ -8,6 +8,7 @@ import type { Probe } from "@bulkhead/core/probes";
 import { literalsIn, resolveSecrets, secretMasker } from "@bulkhead/core/secrets";
 import {
   changeHooks,
+  diagnosis,
   dueHook,
   enterState,
   type Hook,
@@ -209,11 +210,11 @@ export class HookRunner {
     log.warn({ ...fields, tookMs, problem: failure.text }, "the hook failed");
     if (!each.rule.hooks?.map(hookKey).includes(key)) return;
     each.failures.set(occasion, {
-      kind: "hook-failed",
-      severity: "warn",
-      text: `Hook ${hook.command} of ${policy.cluster}/${rule.name} failed on ${node} in state ${state}: ${failure.text}.`,
-      cure: `Correct the hook, then run bulkhead wlbs reload ${shellWord(policy.cluster)}:${shellWord(node)}.`,
-      evidence: lines.slice(-3),
+      ...diagnosis("hook-failed", "warn", {
+        message: `Hook ${hook.command} of ${policy.cluster}/${rule.name} failed on ${node} in state ${state}: ${failure.text}.`,
+        fix: `Correct the hook, then run bulkhead wlbs reload ${shellWord(policy.cluster)}:${shellWord(node)}.`,
+        evidence: lines.slice(-3),
+      }),
       since: clock.nowMs(),
     });
   }

@@ -1,6 +1,7 @@
 /** Reloads the servers of a draining host, so that they close kept connections. It only follows the status, and no drain waits for it. */
 import { shellWord } from "@bulkhead/core/fleet";
 import {
+  diagnosis,
   type HostProblem,
   reloadPauseMs,
   unitsToReload,
@@ -58,11 +59,11 @@ export class DrainReloader {
     } else if (!this.#failures.has(unit)) {
       log.warn({ unit, problem }, "could not reload the server during a drain");
       this.#failures.set(unit, {
-        kind: "reload-failed",
-        severity: "warn",
-        text: `Kept connections can delay a drain of ${node}: ${unit} could not be reloaded.`,
-        cure: `Make systemctl reload ${shellWord(unit)} work on ${node}, then run bulkhead wlbs reload ${shellWord(cluster)}:${shellWord(node)}. Or remove reloadOnDrain from the rule.`,
-        evidence: [problem],
+        ...diagnosis("reload-failed", "warn", {
+          message: `Kept connections can delay a drain of ${node}: ${unit} could not be reloaded.`,
+          fix: `Make systemctl reload ${shellWord(unit)} work on ${node}, then run bulkhead wlbs reload ${shellWord(cluster)}:${shellWord(node)}. Or remove reloadOnDrain from the rule.`,
+          evidence: [problem],
+        }),
         since: clock.nowMs(),
       });
     }

@@ -10,6 +10,7 @@ import {
   usersOf,
 } from "../fleet/index.ts";
 import type { MscsPolicy, ValidationTest } from "../mscs/index.ts";
+import { failed, passed, skipped } from "../mscs/validation/outcomes.ts";
 import { clustersOf, linksIn, type Plan } from "../plan/index.ts";
 import type { CheckResult, OutsideCheck } from "./check.ts";
 import { outsideTargets } from "./targets.ts";
@@ -73,22 +74,23 @@ const blockedText = ({ observer, check, service, result }: TriedPath): string =>
 const say = defineMessages({
   reached: (node: string, hosts: string[]): ValidationTest => ({
     ...testOf(node),
-    result: "pass",
-    found: `from ${formatList(hosts)}`,
-    cure: null,
+    ...passed(`from ${formatList(hosts)}`),
   }),
   untried: (node: string, hosts: string[]): ValidationTest => ({
     ...testOf(node),
-    result: "skipped",
-    found: `${formatList(hosts)} could not try.`,
-    cure: "Connect and update their agents, and run the validation again.",
+    ...skipped(
+      `${formatList(hosts)} could not try.`,
+      "Connect and update their agents, and run the validation again.",
+    ),
   }),
   blocked: (node: string, paths: TriedPath[], result: "fail" | "warning"): ValidationTest => ({
     ...testOf(node),
+    ...failed(
+      paths.slice(0, 32).map(blockedText).join("\n"),
+      `Open the port on ${node}, and in any firewall between the tiers. Otherwise clients fail when the group runs on ${node}.`,
+      paths.map(({ observer, check }) => `${observer}:${check.port}`),
+    ),
     result,
-    about: paths.map(({ observer, check }) => `${observer}:${check.port}`),
-    found: paths.slice(0, 32).map(blockedText).join("\n"),
-    cure: `Open the port on ${node}, and in any firewall between the tiers. Otherwise clients fail when the group runs on ${node}.`,
   }),
 });
 

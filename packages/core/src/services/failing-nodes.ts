@@ -48,7 +48,7 @@ export function withFailingNodes(
   const nodes = verdict.nodes.map((one): NodeVerdict => {
     const failure = found.find(({ node }) => node === one.node);
     return failure
-      ? { ...one, health: "fails", finding: undefined, detail: failure.detail, lagMs: failure.lagMs }
+      ? { ...one, health: "fails", cause: undefined, detail: failure.detail, lagMs: failure.lagMs }
       : one;
   });
   const failing = having(ownersOf(nodes), "fails");

@@ -4,7 +4,7 @@ import { probeResult } from "../probes/index.ts";
 import type { PortRule, WorkerFailure } from "../wlbs/types.ts";
 import { phrase } from "./status.ts";
 
-export const findingTexts = {
+export const hostCauses = {
   "no-listener": "nothing listens on the port",
   stalled: "the server accepts no connections",
   "not-on-virtual-ip": "the server listens on the dedicated IP, but not on the virtual IP",
@@ -34,15 +34,15 @@ export const findingTexts = {
   unreachable: "unreachable",
 };
 
-export type HostFinding = keyof typeof findingTexts;
+export type HostCause = keyof typeof hostCauses;
 
 export const hostDetail = defineMessages({
-  finding: (finding: HostFinding) => findingTexts[finding],
+  cause: (cause: HostCause) => hostCauses[cause],
   joining: (cause: string | null) => phrase(cause ?? "joining"),
   "probe-fails": (output: ProgramOutput | null, rule: PortRule) =>
     output ? probeResult(output, rule) : "the health check fails",
   "worker-fails": (failure: WorkerFailure | undefined) =>
-    failure ? phrase(failure.text) : findingTexts["has-failed"],
+    failure ? phrase(failure.text) : hostCauses["has-failed"],
   "unit-suspect": (unit: string, service: string) => `${unit} fails the health check of ${service}`,
-  "probe-on-trial": (failure: Message) => `${findingTexts["probe-on-trial"]} (${render(failure)})`,
+  "probe-on-trial": (failure: Message) => `${hostCauses["probe-on-trial"]} (${render(failure)})`,
 });

@@ -12,7 +12,7 @@ import {
   type RuleView,
   type WlbsStatus,
 } from "../wlbs/types.ts";
-import { type HostFinding, hostDetail } from "./host-details.ts";
+import { type HostCause, hostDetail } from "./host-details.ts";
 import { renderNode } from "./nodes.ts";
 import type { NodeHealth, NodeVerdict, ServiceNode } from "./service.ts";
 import { suspectOf } from "./suspect.ts";
@@ -34,13 +34,13 @@ export const samplingLagMs = 500;
 /** An agent reports a stall at its second check. */
 const stallLagMs = 1_000 + samplingLagMs;
 
-type Finding = Omit<NodeVerdict, "node" | "share">;
+type HostVerdict = Omit<NodeVerdict, "node" | "share">;
 
-export function found(health: NodeHealth, finding: HostFinding, lagMs = 0): Finding {
-  return { health, finding, detail: hostDetail("finding", finding), lagMs };
+export function found(health: NodeHealth, cause: HostCause, lagMs = 0): HostVerdict {
+  return { health, cause, detail: hostDetail("cause", cause), lagMs };
 }
 
-const works = (lagMs: number): Finding => ({ health: "works", detail: null, lagMs });
+const works = (lagMs: number): HostVerdict => ({ health: "works", detail: null, lagMs });
 
 export const viewOf = ({ name }: PortRule, { status }: HostEvidence) =>
   status?.rules.find((view) => view.name === name);
@@ -54,7 +54,7 @@ export function hostVerdict(
   // Its buckets get no clients yet.
   if (host.status?.isQuiet) return { node: host.node, share: 0, ...found("off", "stopped") };
   const share = host.isFresh ? (view?.ownedCount ?? 0) / BUCKET_COUNT : 0;
-  return { node: host.node, share, ...findingOf(rule, host, view) };
+  return { node: host.node, share, ...verdictOf(rule, host, view) };
 }
 
 export const judgeHost = (rule: PortRule, host: HostEvidence): ServiceNode =>
@@ -64,18 +64,18 @@ export const judgeHost = (rule: PortRule, host: HostEvidence): ServiceNode =>
 export function judgeChange(
   rule: PortRule,
   host: HostEvidence,
-): ServiceNode & { finding: HostFinding | undefined; isInEffect: boolean; listener: RuleView["listener"] } {
+): ServiceNode & { cause: HostCause | undefined; isInEffect: boolean; listener: RuleView["listener"] } {
   const current = viewOf(rule, host);
   const pending = host.status?.pendingRules?.find(({ name }) => name === rule.name);
   const view = pending ? { state: current?.state ?? "enabled", ownedCount: 0, ...pending } : current;
   const verdict = hostVerdict(rule, host, view && { ...view, isProbeOnTrial: false });
   const isInEffect = current !== undefined && !pending;
-  return { ...renderNode(verdict), finding: verdict.finding, isInEffect, listener: view?.listener };
+  return { ...renderNode(verdict), cause: verdict.cause, isInEffect, listener: view?.listener };
 }
 
 type View = PendingRule & Pick<RuleView, "state" | "ownedCount" | "isProbeOnTrial">;
 
-function findingOf(rule: PortRule, host: HostEvidence, view: View | undefined): Finding {
+function verdictOf(rule: PortRule, host: HostEvidence, view: View | undefined): HostVerdict {
   const { status, isFresh, ageMs } = host;
   const isOwner = isFresh && view !== undefined && view.ownedCount > 0;
   // A host that was taken out of service stays off while it reboots.
@@ -85,15 +85,15 @@ function findingOf(rule: PortRule, host: HostEvidence, view: View | undefined): 
   if (!view) return found("pending", "awaits-policy");
   if (isOwner && !status.leaseAlive) return found("fails", "no-lease", 1_000);
   if (!isOwner && hasBadLink(status.linkLoss)) return found("fails", "bad-link");
-  const finding = view.health === "none" ? listenerFinding(rule, view) : probeFinding(rule, view);
+  const verdict = view.health === "none" ? listenerVerdict(rule, view) : probeVerdict(rule, view);
   const isMember = status.members.some((member) => member.hostId === host.hostId && member.isMember);
   const isOutside = status.state === "converging" && !isOwner && !isMember;
-  return isOutside && finding.health !== "fails"
+  return isOutside && verdict.health !== "fails"
     ? { health: "pending", detail: hostDetail("joining", status.cause), lagMs: 0 }
-    : finding;
+    : verdict;
 }
 
-function whyOffOn(rule: PortRule, { hostId, status }: HostEvidence, view?: View): HostFinding | null {
+function whyOffOn(rule: PortRule, { hostId, status }: HostEvidence, view?: View): HostCause | null {
   if (rule.mode === "disabled") return "disabled";
   if (rule.mode === "multiple" && rule.weights.some((row) => row.hostId === hostId && row.weight === 0))
     return "no-weight";
@@ -101,8 +101,8 @@ function whyOffOn(rule: PortRule, { hostId, status }: HostEvidence, view?: View)
   return view && view.state !== "enabled" ? `rule-${view.state}` : null;
 }
 
-function probeFinding(rule: PortRule, view: View): Finding {
-  if (view.health === "healthy") return passingFinding(rule, view);
+function probeVerdict(rule: PortRule, view: View): HostVerdict {
+  if (view.health === "healthy") return passingVerdict(rule, view);
   if (view.health !== "failing") return found("pending", "awaits-probe");
   const probes = probesOf(rule);
   const { probe: index, isTimeout } = probeFailureOf(view, probes);
@@ -122,10 +122,10 @@ function probeFinding(rule: PortRule, view: View): Finding {
 }
 
 /** A program can run without accepting clients, so its socket counts too. A forwarded port has none. */
-function passingFinding(rule: PortRule, view: View): Finding {
+function passingVerdict(rule: PortRule, view: View): HostVerdict {
   if (view.isBoundToDedicatedIp && !isHookedStandby(rule, view)) return found("fails", "not-on-virtual-ip");
   const needsSocket = !probesOwnPort(rule) && view.listener !== undefined && view.listener !== "forwarded";
-  if (needsSocket && view.listener !== "listening") return listenerFinding(rule, view);
+  if (needsSocket && view.listener !== "listening") return listenerVerdict(rule, view);
   // A recovery is dated from the first pass, because nothing shows that it was earlier.
   const lags = probesOf(rule).map(({ rise, periodMs }) => (rise - 1) * periodMs);
   return works(lags.length > 0 ? Math.min(...lags) : 0);
@@ -143,7 +143,7 @@ function isHookedStandby({ hooks = [] }: PortRule, { ownedCount }: View): boolea
   return ownedCount === 0 && states.every((state) => hooks.some((hook) => runsIn(hook, state)));
 }
 
-function listenerFinding(rule: PortRule, view: View): Finding {
+function listenerVerdict(rule: PortRule, view: View): HostVerdict {
   const { listener, onDemand } = view;
   if (listener === "listening") return works(samplingLagMs);
   if (listener === "stalled") return found("fails", "stalled", stallLagMs);

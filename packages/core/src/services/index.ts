@@ -5,7 +5,7 @@
 
 export { groupIdentity, judgeGroup, type PairEvidence } from "./group.ts";
 export { type HostEvidence, judgeChange, judgeHost } from "./host.ts";
-export { findingTexts } from "./host-details.ts";
+export { hostCauses } from "./host-details.ts";
 export { failedMoves, isUndone, movesGroups, type Placement, placementsOf, undoText } from "./moves.ts";
 export { renderNode } from "./nodes.ts";
 export {

@@ -1,6 +1,6 @@
 /** Selects and describes the nodes of a service. */
 import { formatList, groupBy, render } from "../fleet/index.ts";
-import type { HostFinding } from "./host-details.ts";
+import type { HostCause } from "./host-details.ts";
 import type { NodeHealth, NodeVerdict, ServiceNode } from "./service.ts";
 
 const namesMax = 3;
@@ -9,8 +9,8 @@ export function having(nodes: readonly NodeVerdict[], ...healths: NodeHealth[]):
   return nodes.filter(({ health }) => healths.includes(health));
 }
 
-export function is(...findings: HostFinding[]): (node: NodeVerdict) => boolean {
-  return ({ finding }) => finding !== undefined && findings.includes(finding);
+export function is(...causes: HostCause[]): (node: NodeVerdict) => boolean {
+  return ({ cause }) => cause !== undefined && causes.includes(cause);
 }
 
 export function shareOf(nodes: readonly NodeVerdict[]): number {

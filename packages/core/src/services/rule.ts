@@ -48,7 +48,7 @@ export function judgeRule(policy: Cluster, rule: PortRule, hosts: readonly HostE
 function withOnDemandEvidence(nodes: NodeVerdict[]): NodeVerdict[] {
   if (having(nodes, "works").length === 0) return nodes;
   return nodes.map((node) =>
-    node.finding === "idle-on-demand" ? { ...node, health: "works", finding: undefined, detail: null } : node,
+    node.cause === "idle-on-demand" ? { ...node, health: "works", cause: undefined, detail: null } : node,
   );
 }
 
@@ -143,7 +143,7 @@ function servingStatus(facts: RuleFacts, owners: NodeVerdict[]): Status {
   const { nodes } = facts;
   const out = having(nodes, "fails", "lost", "silent", "pending").filter((node) => !awaitsVerdict(node));
   if (out.length > 0) return atRisk("redundancy", say("hosts-out", facts, out));
-  const stopped = having(nodes, "off").filter(({ finding }) => finding !== "no-weight");
+  const stopped = having(nodes, "off").filter(({ cause }) => cause !== "no-weight");
   return stopped.length === 0 || nodes.length - having(nodes, "off").length > 1
     ? up("serving", say("served", owners, stopped))
     : { ...atRisk("redundancy", say("last-host", owners, stopped)), isPlanned: true };

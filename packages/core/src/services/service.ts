@@ -2,7 +2,7 @@
 import type { Fix } from "../fixes/fix.ts";
 import type { Message } from "../fleet/index.ts";
 import type { BackupState } from "../mscs/index.ts";
-import type { HostFinding } from "./host-details.ts";
+import type { HostCause } from "./host-details.ts";
 import type { Suspect } from "./suspect.ts";
 
 /** An owner that has missed two reports may be dead, although its peer still shows the group online. */
@@ -87,7 +87,7 @@ export interface ServiceNode {
 export interface NodeVerdict extends Omit<ServiceNode, "detail"> {
   detail: Message | null;
   /** Absent if the detail has arguments, such as a probe's output. */
-  finding?: HostFinding | undefined;
+  cause?: HostCause | undefined;
   suspect?: Suspect | undefined;
   /** How long the evidence for `health` trails reality, such as the time that a probe needs to fail. */
   lagMs: number;

@@ -17,9 +17,9 @@ import { type NodeVerdict, serviceId } from "./service.ts";
 
 export const unitOf = ({ unit }: Pick<PortRule, "unit">): string | null => (unit ? fullUnitName(unit) : null);
 
-/** A restart repairs no lease, link or listening address. A failing probe has no finding. */
-export function isServerFailure({ health, finding }: NodeVerdict): boolean {
-  return health === "fails" && (finding === undefined || finding === "no-listener" || finding === "stalled");
+/** A restart repairs no lease, link or listening address. A failing probe has no `cause`. */
+export function isServerFailure({ health, cause }: NodeVerdict): boolean {
+  return health === "fails" && (cause === undefined || cause === "no-listener" || cause === "stalled");
 }
 
 /** An open port or a running program proves nothing about a server that another rule's probe finds broken. */
@@ -43,7 +43,7 @@ export function withUnitEvidence(
   )
     return verdict;
   const detail = hostDetail("unit-suspect", unit, serviceId(policy.cluster, broken.name));
-  return { ...verdict, health: "unchecked", finding: "unit-suspect", detail, lagMs: 0 };
+  return { ...verdict, health: "unchecked", cause: "unit-suspect", detail, lagMs: 0 };
 }
 
 /** `hosts` are those on which the unit fails. */

@@ -21,12 +21,12 @@ export const isUnfit = ({ failure }: WorkerView): boolean =>
 
 /** The share is 1 on a host that runs the worker. Never returns `lost`, which only the host's peers can tell. */
 export function workerHostVerdict(worker: WorkerPolicy, host: HostEvidence): NodeVerdict {
-  return { node: host.node, share: isRunningOn(worker, host) ? 1 : 0, ...findingOf(worker, host) };
+  return { node: host.node, share: isRunningOn(worker, host) ? 1 : 0, ...verdictOf(worker, host) };
 }
 
-type Finding = Omit<NodeVerdict, "node" | "share">;
+type HostVerdict = Omit<NodeVerdict, "node" | "share">;
 
-function findingOf(worker: WorkerPolicy, host: HostEvidence): Finding {
+function verdictOf(worker: WorkerPolicy, host: HostEvidence): HostVerdict {
   const { status, isFresh, ageMs } = host;
   const view = workerViewOf(worker, host);
   if (view && isRunningOn(worker, host)) return ready(view);
@@ -44,8 +44,8 @@ function findingOf(worker: WorkerPolicy, host: HostEvidence): Finding {
     : ready(view);
 }
 
-function ready({ failure }: WorkerView): Finding {
+function ready({ failure }: WorkerView): HostVerdict {
   return failure
-    ? { health: "works", finding: "has-failed", detail: hostDetail("worker-fails", failure), lagMs: 0 }
+    ? { health: "works", cause: "has-failed", detail: hostDetail("worker-fails", failure), lagMs: 0 }
     : { health: "works", detail: null, lagMs: 0 };
 }

@@ -108,14 +108,14 @@ function hasNewFailure(nodes: readonly NodeVerdict[], previous: Verdict | undefi
     const old = previous?.nodes.find(({ node }) => node === one.node);
     if (one.health === "lost") return one.lagMs > 0 && (old === undefined || old.share > 0);
     if (old?.health === "fails") return false;
-    return one.health === "fails" || (one.finding === "has-failed" && old?.finding !== "has-failed");
+    return one.health === "fails" || (one.cause === "has-failed" && old?.cause !== "has-failed");
   });
 }
 
 /** While the worker is down, a host's last failure counts against that host. */
 function failedVerdict(facts: WorkerFacts): Verdict {
   const nodes = facts.nodes.map(
-    (one): NodeVerdict => (one.finding === "has-failed" ? { ...one, health: "fails" } : one),
+    (one): NodeVerdict => (one.cause === "has-failed" ? { ...one, health: "fails" } : one),
   );
   return { ...failedStatus({ ...facts, nodes }), nodes };
 }

@@ -37,6 +37,7 @@ export { forwardsLocal, isProbed } from "./policy.ts";
 export * from "./probe/rule-probes.ts";
 export * from "./query/codes.ts";
 export { type ConnectionClassifier, classifierOf, classifyConnections } from "./query/connections.ts";
+export { diagnosis } from "./query/diagnosis.ts";
 export {
   type FilterContext,
   type FilterVerdict,

@@ -15,7 +15,7 @@ import { type CheckpointState, readCheckpointState } from "./checkpoint-file.ts"
 /** A look costs two rows, a checkpoint adds an event that people have to read past, and the whole chain may take minutes. */
 const everyMs = { look: 5_000, sign: 15 * 60_000, wholeChain: 24 * 3_600_000 };
 
-const { fix: cure } = alteredLogFix();
+const { fix } = alteredLogFix();
 
 export interface LogGuardOptions {
   db: Pick<Db, "audit">;
@@ -140,7 +140,7 @@ export class LogGuard {
     if (!found) return null;
     const [accepted] = await audit.list({ action: "audit.accept", limit: 1 });
     return found.seq > (accepted?.seq ?? 0)
-      ? { since: found.at, why: String(found.detail["message"]), cure }
+      ? { since: found.at, why: String(found.detail["message"]), cure: fix }
       : null;
   }
 
@@ -156,7 +156,7 @@ export class LogGuard {
   async #found(reason: string, head: Checkpoint): Promise<null> {
     const { db, log, onFault } = this.#options;
     const why = `${reason.charAt(0).toUpperCase()}${reason.slice(1)}.`;
-    this.#fault = { since: head.at, why, cure };
+    this.#fault = { since: head.at, why, cure: fix };
     log.warn({ why }, "the audit log is not intact");
     await onFault(head.seq);
     await db.audit.append(

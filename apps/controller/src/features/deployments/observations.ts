@@ -51,14 +51,14 @@ function observeRule(
   const hosts = policy.hosts.filter((host) => host.node === node);
   const [host] = hostEvidence({ ...policy, hosts }, live, now);
   if (!rule || !host) return null;
-  const { health, finding, detail, listener, isInEffect } = judgeChange(rule, host);
+  const { health, cause, detail, listener, isInEffect } = judgeChange(rule, host);
   const at = now - host.ageMs - delayMs(live.get(node));
   const seen = { reason: verbatim(detail), listener, resources: [], at };
   if (health === "silent" || health === "lost") return { ...seen, state: "silent", at: now };
   if (isStatusOutdated(live.get(node))) return { ...seen, state: "pending", reason: say("no-report") };
-  if (finding === "no-lease") return { ...seen, state: "faltering" };
-  // A host whose cluster has not switched to its newest policy says so in `cause`.
-  if (finding === "awaits-policy") return { ...seen, state: host.status?.cause ? "deferred" : "unchecked" };
+  if (cause === "no-lease") return { ...seen, state: "faltering" };
+  // A host whose cluster has not switched to its newest policy says so in its status.
+  if (cause === "awaits-policy") return { ...seen, state: host.status?.cause ? "deferred" : "unchecked" };
   const isLeftOver = host.status?.pendingProbes?.includes(name) ?? false;
   const earlier = host.status?.probeFailures?.find((each) => each.rule === name);
   const earlierFailure = earlier && verbatim(probeResult(earlier.text, rule));

@@ -14,7 +14,7 @@ import {
 } from "@bulkhead/core/deployments";
 import { getOwn, verbatim } from "@bulkhead/core/fleet";
 import type { NodePolicy } from "@bulkhead/core/plan";
-import { findingTexts, isSuspectFromOutside, type Service, serviceId } from "@bulkhead/core/services";
+import { hostCauses, isSuspectFromOutside, type Service, serviceId } from "@bulkhead/core/services";
 import type { JobStepRow } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import type { LiveFleet } from "../../base/reports/live-fleet.ts";
@@ -129,7 +129,7 @@ export class ServiceWatch {
       const { at, isEarly = false, ...seen } = observe({ live, now }, { node, policy, name: watch.name });
       const isOverdue = isEarly && this.#isLastWave && seen.state === "works";
       const observation: Observation = isOverdue
-        ? { ...seen, state: "deferred", reason: verbatim(findingTexts["awaits-policy"]) }
+        ? { ...seen, state: "deferred", reason: verbatim(hostCauses["awaits-policy"]) }
         : seen;
       subject.isEarly = isEarly;
       subject.isDeferred = watch.tier === "wlbs" ? observation.state === "deferred" : needsBothNodes(watch);

@@ -1,16 +1,12 @@
 /** A probe's output is a quotation. Even if it repeats one of Bulkhead's own phrases, it changes no verdict. */
 import { render } from "@bulkhead/core/fleet";
-import { findingTexts, judgeRule } from "@bulkhead/core/services";
+import { hostCauses, judgeRule } from "@bulkhead/core/services";
 import type { PortRule, WlbsPolicy } from "@bulkhead/core/wlbs";
 import { sampleRule } from "@bulkhead/core/wlbs/testing/sample";
 import { expect, it } from "vitest";
 import { memberView, ruleView, wlbsStatus } from "../../testing/statuses.ts";
 
-const phrases = [
-  ...Object.values(findingTexts),
-  "no response within 5 ms",
-  "run bulkhead mscs move data:sql",
-];
+const phrases = [...Object.values(hostCauses), "no response within 5 ms", "run bulkhead mscs move data:sql"];
 const policy = {
   cluster: "web",
   heartbeat: { periodMs: 100, tolerance: 3 },

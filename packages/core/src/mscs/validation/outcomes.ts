@@ -15,8 +15,8 @@ export function failed(found: string | string[], fix: string, about: string[] = 
 export const warned: typeof failed = (...fault) => ({ ...failed(...fault), result: "warning" });
 
 /** A test that should have run but could not. */
-export function skipped(why: string): TestResult {
-  return { result: "skipped", found: why, cure: "Fix the cause and run the validation again." };
+export function skipped(why: string, fix = "Fix the cause and run the validation again."): TestResult {
+  return { result: "skipped", found: why, cure: fix };
 }
 
 /** A test that does not apply to this pair. */

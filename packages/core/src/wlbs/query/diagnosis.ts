@@ -1,4 +1,5 @@
 /** The input and output types of diagnoses. */
+import type { Finding, FindingText } from "../../fixes/finding.ts";
 import type { Link } from "../data-plane-backend.ts";
 import type { BlockedHost } from "../state/events.ts";
 import type { EpochConflict } from "../state/journal.ts";
@@ -60,3 +61,12 @@ export interface Evidence {
 
 /** A problem without its start time. */
 export type Diagnosis = Omit<HostProblem, "since">;
+
+export type DiagnosisText = Omit<FindingText, "repair"> &
+  Partial<Pick<Diagnosis, "evidence" | "peers" | "claim">>;
+
+/** A host's finding, with the keys that the link and the API have for it. */
+export function diagnosis(kind: string, severity: Finding["severity"], text: DiagnosisText): Diagnosis {
+  const { message, fix, evidence = [], ...rest } = text;
+  return { kind, severity, text: message, cure: fix, evidence, ...rest };
+}

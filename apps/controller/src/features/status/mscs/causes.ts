@@ -50,12 +50,12 @@ export const causeCodes: Record<PairCode, PairCause["code"]> = {
 
 export function withCauses(pair: MscsSnapshot, problems: readonly Problem[], now: number): MscsSnapshot {
   const causes = problemsOf(problems, "mscs", pair.name).flatMap((problem): PairCause[] => {
-    const { severity, subject, message, fix: cure, since, isPlanned } = problem;
+    const { severity, subject, message, fix, since, isPlanned } = problem;
     const code = isPairCode(problem.code) ? causeCodes[problem.code] : subject?.kind === "group" && "group";
     if (!code) return [];
     const about = subject && subject.kind !== "rule" ? { kind: subject.kind, name: subject.name } : null;
     const text = code === "unseen" || code === "silence" ? messageWithAge(problem, now) : message;
-    return [{ code, severity: isPlanned ? "note" : severity, about, text, cure, since }];
+    return [{ code, severity: isPlanned ? "note" : severity, about, text, cure: fix, since }];
   });
   return { ...pair, causes, why: summaryOf(causes.map(({ text }) => text)) };
 }

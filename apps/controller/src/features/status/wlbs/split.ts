@@ -3,7 +3,7 @@
 import type { ClusterFinding } from "@bulkhead/api";
 import { formatList } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
-import { hasUnicastHeartbeats, type WlbsPolicy, type WlbsStatus } from "@bulkhead/core/wlbs";
+import { diagnosis, hasUnicastHeartbeats, type WlbsPolicy, type WlbsStatus } from "@bulkhead/core/wlbs";
 import type { HostReport } from "../../../base/reports/host-reports.ts";
 
 /** Two hosts may briefly both claim to be the coordinator while a new epoch propagates. */
@@ -22,11 +22,11 @@ export function splitFinding(
   const names = coordinators.map(({ host }) => host.node);
   const path = hasUnicastHeartbeats(policy) ? "firewalls" : `multicast to ${policy.heartbeatGroup}`;
   return {
-    kind: "two-coordinators",
-    severity: "error",
-    text: `${policy.cluster} is split, so connections may fail: ${formatList(names)} each act as its coordinator.`,
-    cure: `Heartbeats are not passing between ${formatList(names)}. Check cables, switches, VLANs and ${path}. The parts merge automatically once heartbeats pass again.`,
-    evidence: coordinators.map(({ host, fresh }) => `${host.node}: ${sideText(fresh)}`),
+    ...diagnosis("two-coordinators", "error", {
+      message: `${policy.cluster} is split, so connections may fail: ${formatList(names)} each act as its coordinator.`,
+      fix: `Heartbeats are not passing between ${formatList(names)}. Check cables, switches, VLANs and ${path}. The parts merge automatically once heartbeats pass again.`,
+      evidence: coordinators.map(({ host, fresh }) => `${host.node}: ${sideText(fresh)}`),
+    }),
     since: Math.max(...coordinators.map(({ live }) => live?.coordinatorSince ?? now)),
     hosts: names,
   };
