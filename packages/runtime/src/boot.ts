@@ -1,8 +1,8 @@
 /** Identifies the current boot of this machine or container. */
 
-import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { uptime } from "node:os";
+import { assert } from "@bulkhead/core/fleet";
 import { processStat } from "./process-stat.ts";
 
 /** Both values use the start time of PID 1, because a container shares the kernel's boot ID and uptime. */
