@@ -1,15 +1,8 @@
 /** The agent's part of Bulkhead's backups: it sets pgBackRest up, and answers the controller's requests. */
 import { dirname } from "node:path";
 import { type BackupRequest, type DatabaseAnswer, rangesOf, spansOf } from "@bulkhead/core/mscs";
-import type { NodePolicy } from "@bulkhead/core/plan";
 import type { BundleSecrets } from "@bulkhead/protocol";
-import {
-  type BackupContext,
-  hostOf,
-  installationOf,
-  repositoryOfGroup,
-  repositoryOfStanza,
-} from "./backups/context.ts";
+import { type BackupContext, repositoryOfGroup, repositoryOfStanza } from "./backups/context.ts";
 import { writeMark } from "./backups/mark.ts";
 import { Repository, readStanzas } from "./backups/repository.ts";
 import { repositoryDisk, shortageIn } from "./backups/room.ts";
@@ -18,9 +11,6 @@ import { expectedVersion } from "./backups/software.ts";
 import { Upkeep } from "./backups/upkeep.ts";
 import { planRestore } from "./restores/restore-plan.ts";
 import { stopTask, superviseTask } from "./tasks/task-units.ts";
-
-export type { BackupContext } from "./backups/context.ts";
-export type { BackupRequest };
 
 /** The segments that were read before this limit stay cached for the next request. */
 const rangesMs = 45_000;
@@ -35,42 +25,35 @@ function upkeepOf({ stateDir }: BackupContext): Upkeep {
 }
 
 /** Without repositories in the policy, it removes the configuration and the units. It never removes a backup. */
-export function applyRepositories(
-  context: BackupContext,
-  policy: NodePolicy,
-  secrets: BundleSecrets,
-): Promise<void> {
-  return upkeepOf(context).apply(hostOf({ ...context, policy }), secrets);
+export function applyRepositories(context: BackupContext, secrets: BundleSecrets): Promise<void> {
+  return upkeepOf(context).apply(context, secrets);
 }
 
 /** Rejects with a message for the admin. */
 export async function answerBackupRequest(
-  context: BackupContext,
+  host: BackupContext,
   request: BackupRequest,
 ): Promise<DatabaseAnswer<BackupRequest["ask"]>> {
-  const [host, upkeep] = [hostOf(context), upkeepOf(context)];
+  const upkeep = upkeepOf(host);
   const { changes, cache } = upkeep;
   switch (request.ask) {
     case "mark":
-      return writeMark(host, repositoryOfGroup(host, request.group), await installationOf(host, request));
+      return writeMark(host, repositoryOfGroup(host, request.group), await host.locate(request));
     case "planRestore": {
       const { at, backup = null, isTrial = false } = request;
-      const [place, installation] = [
-        repositoryOfGroup(host, request.group),
-        await installationOf(host, request),
-      ];
+      const [place, installation] = [repositoryOfGroup(host, request.group), await host.locate(request)];
       return planRestore(host, { place, installation, cache }, { at, backup, isTrial });
     }
     case "room":
       return {
-        shortage: await shortageIn(dirname((await installationOf(host, request)).data), request.bytes),
+        shortage: await shortageIn(dirname((await host.locate(request)).data), request.bytes),
       };
     case "restorable": {
       const repository = new Repository(
         { ...host, stanza: repositoryOfGroup(host, request.group).stanza },
         cache,
       );
-      const archives = await repository.archives((await installationOf(host, request)).major);
+      const archives = await repository.archives((await host.locate(request)).major);
       return {
         ranges: rangesOf(await repository.read(spansOf(archives, request), AbortSignal.timeout(rangesMs))),
       };
@@ -85,7 +68,7 @@ export async function answerBackupRequest(
     case "stanzas": {
       const { stanza } = repositoryOfStanza(host, request.stanza);
       const isOthers = (name: string): boolean =>
-        name !== stanza && (host.policy?.repositories ?? []).some((one) => one.stanza === name);
+        name !== stanza && (host.policy.repositories ?? []).some((one) => one.stanza === name);
       return { stanzas: (await readStanzas({ ...host, stanza })).filter(({ name }) => !isOthers(name)) };
     }
     case "schedule":

@@ -1,13 +1,14 @@
 /** Applies the declarations of a node's databases, and dispatches the requests of `node.database`. */
+
 import { errorText } from "@bulkhead/core/fleet";
 import type { DatabaseRequest, MscsPolicy } from "@bulkhead/core/mscs";
 import { resolveSecrets } from "@bulkhead/core/secrets";
 import { parseDatabaseRequest } from "@bulkhead/protocol";
 import { type AppliedPolicy, createSerialQueue, type DatabaseModule } from "@bulkhead/runtime";
 import { readServerLog } from "./activity/server-log.ts";
-import { readSessionState } from "./activity/session-state.ts";
-import { StatusReader } from "./activity/status.ts";
-import type { BackupRequest } from "./backup-requests.ts";
+import { readSessionState, StatusReader } from "./activity/status.ts";
+import { answerBackupRequest, applyRepositories } from "./backup-requests.ts";
+import type { BackupContext } from "./backups/context.ts";
 import { removeUnusedPasswords, writeDeclaredFiles } from "./declared/files.ts";
 import { Requests } from "./declared/requests.ts";
 import { checkOwnCopy } from "./move-in/check-copy.ts";
@@ -16,32 +17,36 @@ import { SourceWatch } from "./move-in/source-watch.ts";
 import { checkForCopying, checkPlanned } from "./plan-check.ts";
 import { createUser } from "./server/create-user.ts";
 import {
-  findTarget,
-  type Machine,
+  type DatabaseNames,
+  databasesOf,
+  findDatabase,
+  locate,
+  type PairDatabase,
   pairOf,
-  requireTarget,
-  type Target,
-  targetsOf,
+  requireDatabase,
+  requireSource,
 } from "./server/database.ts";
+import type { Machine } from "./server/machine.ts";
 
 type CheckRequest = Extract<DatabaseRequest, { ask: "check" }>;
-
-interface Backups {
-  apply(applied: AppliedPolicy): Promise<void>;
-  answer(applied: AppliedPolicy, request: BackupRequest): Promise<unknown>;
-}
 
 const resolvedPair = ({ policy, secrets }: AppliedPolicy): MscsPolicy | null =>
   resolveSecrets(pairOf(policy), secrets.named ?? {});
 
-export function createDatabaseModule(machine: Machine, backups: Backups): DatabaseModule {
+export function createDatabaseModule(machine: Machine): DatabaseModule {
   const requests = new Requests(machine);
   const watch = new SourceWatch(machine);
   const readers = new Map<string, StatusReader>();
   /** Each check starts a server, so only one runs at a time. */
   const checks = createSerialQueue();
 
-  function readerOf(target: Target | undefined): StatusReader {
+  const backupsOf = ({ policy }: AppliedPolicy): BackupContext => ({
+    ...machine,
+    policy,
+    locate: async (names) => await locate(machine, requireDatabase(machine.node, pairOf(policy), names)),
+  });
+
+  function readerOf(target: PairDatabase | undefined): StatusReader {
     const reader = (target && readers.get(target.id)) ?? new StatusReader();
     if (target) readers.set(target.id, reader);
     return reader;
@@ -52,10 +57,10 @@ export function createDatabaseModule(machine: Machine, backups: Backups): Databa
     request: CheckRequest,
     sent: string | undefined,
   ): Promise<unknown> {
-    const planned = findTarget(request.policy, request);
+    const planned = findDatabase(request.policy, request);
     if (planned === undefined)
       throw new Error(`The plan has no database ${request.group}/${request.resource}.`);
-    const applied = findTarget(pairOf(current.policy), request);
+    const applied = findDatabase(pairOf(current.policy), request);
     const password = sent ?? null;
     const reader = readerOf(applied);
     return {
@@ -68,8 +73,8 @@ export function createDatabaseModule(machine: Machine, backups: Backups): Databa
     request: DatabaseRequest,
     password?: string,
   ): Promise<unknown> {
-    const targetOf = (names: { group: string; resource: string }): Target =>
-      requireTarget(machine.node, resolvedPair(applied), names);
+    const targetOf = (names: DatabaseNames): PairDatabase =>
+      requireDatabase(machine.node, resolvedPair(applied), names);
     switch (request.ask) {
       case "status": {
         const target = targetOf(request);
@@ -79,10 +84,9 @@ export function createDatabaseModule(machine: Machine, backups: Backups): Databa
         return check(applied, request, password);
       case "compare": {
         // The declared settings keep their references to secrets, as in a plan.
-        const target = requireTarget(machine.node, pairOf(applied.policy), request);
+        const target = requireDatabase(machine.node, pairOf(applied.policy), request);
         if (request.before === "cutover") return checkOwnCopy(machine, target, watch);
-        const { follow } = targetOf(request).resource;
-        if (!follow) throw new Error(`${target.group.name} follows no source.`);
+        const follow = requireSource(targetOf(request));
         const findings = await checks.run(() => checkForCopying(machine, target, follow));
         return { findings, settings: {}, clients: null };
       }
@@ -98,15 +102,15 @@ export function createDatabaseModule(machine: Machine, backups: Backups): Databa
         if (!password) throw new Error("The request has no password.");
         return createUser(machine, targetOf(request), { ...request, password });
       default:
-        return backups.answer(applied, request);
+        return answerBackupRequest(backupsOf(applied), request);
     }
   }
 
   return {
     async apply(applied) {
-      const targets = targetsOf(resolvedPair(applied));
+      const targets = databasesOf(resolvedPair(applied));
       // `archive_command` must find pgBackRest and its settings.
-      await backups.apply(applied);
+      await applyRepositories(backupsOf(applied), applied.secrets);
       await removeUnusedPasswords(machine, targets);
       for (const target of targets)
         if (await writeDeclaredFiles(machine, target)) await requests.announceFiles(target);

@@ -1,25 +1,33 @@
 /** Answers the planner: would this node's PostgreSQL work with a planned policy? It changes nothing. */
+
 import { errorText } from "@bulkhead/core/fleet";
-import { type DatabaseFinding, hasDeclarations, type Source } from "@bulkhead/core/mscs";
-import { lockoutFindings } from "./activity/clients.ts";
+import {
+  type DatabaseFinding,
+  hasDeclarations,
+  notice,
+  type Source,
+  statusFindings,
+  trialFindings,
+} from "@bulkhead/core/mscs";
+import { checkClients } from "./activity/clients.ts";
 import type { StatusReader } from "./activity/status.ts";
-import { statusFindings, trialFindings, warning } from "./declared/check-settings.ts";
 import { tryOnScratchServer } from "./declared/scratch-server.ts";
 import { sourceFindings } from "./move-in/check-source.ts";
-import { locate, type Machine, type Target } from "./server/database.ts";
+import { locate, type PairDatabase } from "./server/database.ts";
+import type { Machine } from "./server/machine.ts";
 
-export interface Check {
-  planned: Target;
+export interface PlannedDatabase {
+  planned: PairDatabase;
   /** Undefined for a database that this node doesn't have yet. */
-  applied: Target | undefined;
+  applied: PairDatabase | undefined;
   /** The password of the planned source. The controller sends it only if the source is to be checked. */
   password: string | null;
   reader: StatusReader;
 }
 
-export async function checkPlanned(machine: Machine, check: Check): Promise<DatabaseFinding[]> {
+export async function checkPlanned(machine: Machine, check: PlannedDatabase): Promise<DatabaseFinding[]> {
   const skipped = (what: string) => (cause: unknown) => [
-    warning(
+    notice(
       `${what} not checked on ${machine.node}: ${errorText(cause).replace(/\.$/, "")}.`,
       "Fix that, and create the plan again.",
     ),
@@ -33,11 +41,11 @@ export async function checkPlanned(machine: Machine, check: Check): Promise<Data
 
 async function installationFindings(
   machine: Machine,
-  { planned, password }: Check,
+  { planned, password }: PlannedDatabase,
 ): Promise<DatabaseFinding[]> {
   const location = await locate(machine, planned);
   const trial = await tryOnScratchServer(machine, planned, location);
-  const findings = await trialFindings(machine.node, planned, trial);
+  const findings = trialFindings(machine.node, planned, trial);
   const { follow } = planned.resource;
   if (!follow || password === null) return findings;
   const source = { ...follow, password };
@@ -47,7 +55,7 @@ async function installationFindings(
 /** Unlike a plan's check, this rejects if a part of it cannot run, because data is set aside next. */
 export async function checkForCopying(
   machine: Machine,
-  target: Target,
+  target: PairDatabase,
   source: Source,
 ): Promise<DatabaseFinding[]> {
   const location = await locate(machine, target);
@@ -58,13 +66,13 @@ export async function checkForCopying(
 
 async function serverFindings(
   machine: Machine,
-  { planned, applied, reader }: Check,
+  { planned, applied, reader }: PlannedDatabase,
 ): Promise<DatabaseFinding[]> {
   const layout = applied && (await machine.layoutOf(applied.resource, applied.id));
   if (!applied || !layout || !hasDeclarations(planned)) return [];
   const status = await reader.read(machine, { ...applied, settings: planned.settings });
   return [
-    ...(await lockoutFindings(machine, { planned, applied, layout }, reader.clients)),
+    ...(await checkClients(machine, { planned, applied, layout }, reader.clients)),
     ...statusFindings(machine.node, planned, status),
   ];
 }

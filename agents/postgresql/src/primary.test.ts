@@ -4,9 +4,10 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs
 import { totalmem } from "node:os";
 import { execute, startDialog } from "@bulkhead/runtime";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { createReader } from "./facts/config-files.ts";
 import { examineInstallation } from "./facts/installation.ts";
 import { noNeeds } from "./facts/needs.ts";
-import { asPostgres, createReader } from "./server/access.ts";
+import { asPostgres } from "./server/access.ts";
 import { canRunPostgres, DatabaseNode, freePort, names, programs } from "./testing/database-node.ts";
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });

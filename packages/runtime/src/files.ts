@@ -1,5 +1,5 @@
 /** Reads files that may be missing, and replaces files atomically. */
-import { chmod, mkdir, open, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { chmod, chown, mkdir, open, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 
 export async function readTextOrEmpty(path: string): Promise<string> {
@@ -30,13 +30,14 @@ export async function writeIfChanged(path: string, content: string | Buffer, mod
 export async function replaceFile(
   path: string,
   content: string | Buffer,
-  { mode, isDurable }: { mode: number; isDurable: boolean },
+  { mode, isDurable, owner }: { mode: number; isDurable: boolean; owner?: { uid: number; gid: number } },
 ): Promise<void> {
   await makeDirectory(dirname(path));
   const temporary = `${path}.bulkhead`;
   await rm(temporary, { force: true });
   await writeFile(temporary, content, { mode, flag: "wx", flush: isDurable });
   await chmod(temporary, mode);
+  if (owner) await chown(temporary, owner.uid, owner.gid);
   await rename(temporary, path);
   if (!isDurable) return;
   const directory = await open(dirname(path), "r");

@@ -296,6 +296,7 @@ const layered = [
   "apps/console/src",
   "agents/mscs/src",
   "agents/mscs/src/inspector",
+  "agents/postgresql/src",
 ];
 
 it.each(layered)("the folders of %s have no import cycle", (base) => {

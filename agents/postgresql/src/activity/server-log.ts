@@ -4,7 +4,8 @@ import { type MscsPolicy, postgresResources, resourceId } from "@bulkhead/core/m
 import type { JournalEntry, JournalPage, JournalQuery } from "@bulkhead/protocol";
 import type { Execute } from "@bulkhead/runtime";
 import { asPostgres, shell } from "../server/access.ts";
-import { findTarget, locate, type Machine, runnerFor } from "../server/database.ts";
+import { findDatabase, locate } from "../server/database.ts";
+import { type Machine, runnerFor } from "../server/machine.ts";
 import { logEntries } from "./log-entries.ts";
 
 /** Most requests need only the first. Anything older than the last is left on the node. */
@@ -38,14 +39,14 @@ export async function readServerLog(
   );
   if (found === undefined) return [];
   const id = resourceId(names.group, names.resource, policy.engine);
-  const target = findTarget(policy, names);
+  const target = findDatabase(policy, names);
   // A server that doesn't start has no layout, and its log matters most.
   const location =
     (await machine.layoutOf(found.resource, id)) ??
     (target && (await locate(machine, target).catch(() => null)));
-  const data = location?.data ?? "";
-  const run = asPostgres(runnerFor(machine, data));
-  const files = [...(await shell(run, listScript, [id, data])).matchAll(/^(\d+) (\d+) (.+)$/gm)]
+  const run = asPostgres(runnerFor(machine, location?.data));
+  const listing = await shell(run, listScript, location ? [id, location.data] : [id]);
+  const files = [...listing.matchAll(/^(\d+) (\d+) (.+)$/gm)]
     .map(([, size, seconds, path = ""]) => ({ path, size: Number(size), modifiedAt: Number(seconds) * 1000 }))
     .filter(({ size, modifiedAt }) => size > 0 && modifiedAt + 1000 > (query.since ?? 0));
   const pages: JournalPage[] = [];

@@ -1,9 +1,15 @@
-/** Reads the status of a database's server with one run of psql. */
-import type { DatabaseStatus } from "@bulkhead/core/mscs";
+/** Reads the status of a database's server, and the state that its connections keep. Each takes one run of psql. */
+import {
+  type ClientSession,
+  type DatabaseAnswer,
+  type DatabaseStatus,
+  RecentClients,
+} from "@bulkhead/core/mscs";
 import { expectedDigest } from "../declared/files.ts";
-import { diskOf, type Machine, runningLayout, type Target } from "../server/database.ts";
-import { errorOf, literal, runLocally } from "../server/sql.ts";
-import { RecentClients, type Session, sessionsSql } from "./clients.ts";
+import { type PairDatabase, runningLayout } from "../server/database.ts";
+import { diskOf, type Machine } from "../server/machine.ts";
+import { errorOf, literal, queryLocally, runLocally } from "../server/psql.ts";
+import { sessionsSql } from "./clients.ts";
 
 /** Adding up the sizes reads every file's metadata. It may take at most this share of the time. */
 const sizeShare = 1 / 500;
@@ -58,16 +64,16 @@ FROM (SELECT coalesce(jsonb_object_agg(datname, pg_database_size(oid)), '{}') AS
 type Row = Omit<DatabaseStatus, "dataDir" | "disk" | "databases" | "isCurrent" | "overrides"> & {
   databases: { name: string; owner: string }[];
   digest: string | null;
-  sessions: Session[];
+  sessions: ClientSession[];
   overrides: { name: string; value: string; by: string }[];
 };
 
 /** One for each database, for as long as the agent runs. */
 export class StatusReader {
-  readonly clients = new RecentClients();
+  readonly clients: RecentClients = new RecentClients();
   #sizes = { bytes: new Map<string, number | null>(), dueAtMs: Number.NEGATIVE_INFINITY };
 
-  async read(machine: Machine, target: Target): Promise<DatabaseStatus> {
+  async read(machine: Machine, target: PairDatabase): Promise<DatabaseStatus> {
     const layout = await runningLayout(machine, target);
     const atMs = machine.clock.monotonicMs();
     const wantsSizes = atMs >= this.#sizes.dueAtMs;
@@ -105,4 +111,28 @@ export class StatusReader {
         }),
     };
   }
+}
+
+/**
+ * An idle connection is in no transaction, so its advisory locks belong to the session. PostgreSQL does not show another session's other
+ * state, so only the last statement can reveal it. PgBouncer sets the encoding, time zone and application name itself.
+ */
+const sessionStateSql = String.raw`WITH idle AS (
+  SELECT pid, query FROM pg_stat_activity WHERE state = 'idle' AND client_addr IS NOT NULL)
+SELECT json_build_object('connections', ARRAY(SELECT json_build_object('pid', pid, 'state', state) FROM (
+  SELECT pid, 'advisory-lock' AS state FROM idle JOIN pg_locks USING (pid) WHERE locktype = 'advisory' AND granted
+  UNION SELECT pid, state FROM idle JOIN (VALUES
+    ('setting', 'SET\s+(SESSION\s+)?(search_path|schema|role|\w+_timeout)\M'),
+    ('listen', 'LISTEN\M'),
+    ('temporary-table', 'CREATE\s+TEMP(ORARY)?\s+TABLE\M(?!.*\mON\s+COMMIT\s+DROP\M)'),
+    ('prepared-statement', 'PREPARE\M(?!\s+TRANSACTION\M)')
+  ) signs (state, pattern) ON query ~* ('^\s*(/\*[^*]*\*/\s*)?' || pattern)
+  ORDER BY 2, 1 LIMIT 4096) found));`;
+
+/** Transaction pooling would hand this state to another client. */
+export async function readSessionState(
+  machine: Machine,
+  target: PairDatabase,
+): Promise<DatabaseAnswer<"sessionState">> {
+  return queryLocally(machine.run, await runningLayout(machine, target), sessionStateSql);
 }

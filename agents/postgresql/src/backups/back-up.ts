@@ -5,9 +5,16 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { errorText, escapeControls, type Repository } from "@bulkhead/core/fleet";
 import { type Execute, type Execution, replaceFile } from "@bulkhead/runtime";
 import { asPostgres } from "../server/access.ts";
-import type { BackupPlace, Progress } from "../tasks/task-records.ts";
-import type { Host } from "./context.ts";
-import { asOwner, backupConfigFile, outputOf, pgBackRestOptions, type Stanza, untimed } from "./programs.ts";
+import type { BackupContext } from "./context.ts";
+import {
+  asOwner,
+  backupConfigFile,
+  outputOf,
+  type Progress,
+  pgBackRestOptions,
+  type Stanza,
+  untimed,
+} from "./programs.ts";
 import { readStanza } from "./repository.ts";
 import { NoRoomError, whileRoom } from "./room.ts";
 
@@ -16,6 +23,13 @@ const [otherDatabase, locked, otherTimeline] = [28, 50, 58];
 const lockRetryMs = 5_000;
 const lockWaitMs = 12 * 3_600_000;
 
+export interface BackupPlace {
+  /** The repository's directory. Null for S3. */
+  repository: string | null;
+  /** It has the error of the last backup, and is empty if that has succeeded. */
+  resultFile: string;
+}
+
 interface Backup extends BackupPlace {
   type: "full" | "diff";
   adopts: boolean;
@@ -23,9 +37,9 @@ interface Backup extends BackupPlace {
 
 export type ScheduledBackup = Omit<Backup, "adopts"> & Omit<Stanza, "run">;
 
-export const resultsDirectory = ({ stateDir }: Host): string => join(stateDir, "backup-results");
+export const resultsDirectory = ({ stateDir }: BackupContext): string => join(stateDir, "backup-results");
 
-export function backupPlaceOf(host: Host, { stanza, s3, directory }: Repository): BackupPlace {
+export function backupPlaceOf(host: BackupContext, { stanza, s3, directory }: Repository): BackupPlace {
   return { repository: s3 ? null : directory, resultFile: join(resultsDirectory(host), stanza) };
 }
 

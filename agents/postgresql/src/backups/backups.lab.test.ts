@@ -251,7 +251,7 @@ describe.skipIf(!canRunBackups)("Bulkhead's backups", { timeout: 240_000 }, () =
 
   it("removes its files and units, but no backup", async () => {
     const { context } = site.keeper;
-    await applyRepositories(context, { ...context.policy, repositories: [] } as never, {});
+    await applyRepositories({ ...context, policy: { ...context.policy, repositories: [] } as never }, {});
     expect([...readdirSync(context.paths.units), ...readdirSync(context.paths.config)]).toEqual([]);
     expect(stored("backup/*/*F")).not.toEqual([]);
   });

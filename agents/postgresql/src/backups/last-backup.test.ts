@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { fromCommand, fromPgBackRest } from "./last-backup.ts";
+import { fromCommand, fromPgBackRest, readBackupTime } from "./last-backup.ts";
 
 it.each([
   ["1700000000\n", 0, "ok"],
@@ -27,3 +27,21 @@ it("asks a pgBackRest that refuses root again, with its permission", async () =>
   const server = { systemId: "1", archiveCommand: "pgbackrest --stanza=main archive-push %p" };
   expect(await fromPgBackRest(run as never, server as never, null)).toMatchObject({ result: "none" });
 });
+
+it.each([
+  ["2026-03-04T12:00:00Z", "2026-03-04T12:00:00.000Z"],
+  ["2026-03-04T12:00:00,123456789+00:00", "2026-03-04T12:00:00.123Z"],
+  ["2026-03-04 12:00:00.5+01", "2026-03-04T11:00:00.500Z"],
+  ["2026-03-04 12:00:00 -0530", "2026-03-04T17:30:00.000Z"],
+  ["2026-03-04 12:00:00 UTC", "2026-03-04T12:00:00.000Z"],
+  ["2026-03-04 12:00:00 EST", "2026-03-04T17:00:00.000Z"],
+  ["2026-03-04T12+00:00", "2026-03-04T12:00:00.000Z"],
+  ["20260304T120000Z", "2026-03-04T12:00:00.000Z"],
+  ["20260304T120000", new Date(2026, 2, 4, 12).toISOString()],
+  ["20260304", "2026-03-04T00:00:00.000Z"],
+  ["1772625600.25", "2026-03-04T12:00:00.250Z"],
+])("reads %s", (line, expected) => expect(new Date(readBackupTime(line)).toISOString()).toBe(expected));
+
+it.each(["20261304", "2026-03-04T25:00Z", "1772625600000", "yesterday"])("refuses %s", (line) =>
+  expect(readBackupTime(line)).toBeNaN(),
+);

@@ -13,15 +13,13 @@ import {
 import { isUpgradeOfStanza, lastBackupIn } from "@bulkhead/core/mscs/pgbackrest";
 import type { CommandResult } from "@bulkhead/protocol";
 import { type Execute, execute, unsandboxed } from "@bulkhead/runtime";
-import { query } from "../facts/queries.ts";
-import { asPostgres } from "../server/access.ts";
 import { layoutsOf } from "../server/layout.ts";
+import { queryOrNull } from "../server/psql.ts";
 import { listCommand, parseListing } from "./archive-listing.ts";
-import { readBackupTime } from "./backup-time.ts";
 
 type Run = (command: string[]) => ReturnType<Execute>;
 
-interface Server extends WalPosition {
+interface ArchivingServer extends WalPosition {
   systemId: string;
   major: number;
   archiveCommand: string;
@@ -65,7 +63,7 @@ export async function readBackup(
   const layouts = await layoutsOf(policy, group);
   const servers = await Promise.all(
     layouts.map(
-      async (layout) => layout && query<Server>(asPostgres(execute), layout, ["postgres", serverQuery]),
+      async (layout) => layout && queryOrNull<ArchivingServer>(execute, layout, ["postgres", serverQuery]),
     ),
   );
   if (!servers.every((server) => server !== null))
@@ -108,7 +106,11 @@ export async function fromCommand(run: Run, command: string[]): Promise<BackupRe
   );
 }
 
-export async function fromPgBackRest(run: Run, server: Server, named: string | null): Promise<BackupReport> {
+export async function fromPgBackRest(
+  run: Run,
+  server: ArchivingServer,
+  named: string | null,
+): Promise<BackupReport> {
   const report = await fromRepository(run, server, named);
   if (!server.droppedFile || report.result === "wal-gap") return report;
   if (report.result === "unreadable")
@@ -122,7 +124,11 @@ export async function fromPgBackRest(run: Run, server: Server, named: string | n
   return report;
 }
 
-async function fromRepository(run: Run, server: Server, named: string | null): Promise<BackupReport> {
+async function fromRepository(
+  run: Run,
+  server: ArchivingServer,
+  named: string | null,
+): Promise<BackupReport> {
   const [, program = "pgbackrest", words = ""] =
     /(?:^|[\s"'])((?:\/[\w./-]*\/)?pgbackrest)["']?(\s.*)/.exec(server.archiveCommand) ?? [];
   const option = (name: string): string | undefined =>
@@ -160,4 +166,35 @@ async function fromRepository(run: Run, server: Server, named: string | null): P
     name.endsWith(".history") ? listing.histories.includes(name) : isArchived(listing.runs, name);
   const gap = walGap(wal, server, { has });
   return gap === null ? report : { ...report, result: "wal-gap", text: gap };
+}
+
+const iso8601 =
+  /^(\d{4})-?(\d\d)-?(\d\d)(?:[T ](\d\d)(?::?(\d\d)(?::?(\d\d)(?:[.,](\d+))?)?)? ?(?:(Z|UTC|GMT)|([+-]\d\d)(?::?(\d\d))?)?)?$/i;
+
+/**
+ * Epoch milliseconds, or NaN. Takes Unix seconds, and ISO 8601 in its extended or basic format. A time without a zone is local, and a
+ * date alone is its start in UTC.
+ */
+export function readBackupTime(line: string): number {
+  const [
+    ,
+    year,
+    month,
+    day,
+    hour,
+    minute = "00",
+    second = "00",
+    fraction = "0",
+    utc,
+    zone,
+    zoneMinutes = "00",
+  ] = iso8601.exec(line) ?? [];
+  if (year === undefined) {
+    if (/^\d{1,10}(\.\d+)?$/.test(line)) return Number(line) * 1000;
+    // For example, a date and time with the name of a zone.
+    return /^\d{4}-\d\d-\d\d/.test(line) ? Date.parse(line) : Number.NaN;
+  }
+  const date = `${year}-${month}-${day}`;
+  const offset = utc ? "Z" : zone ? `${zone}:${zoneMinutes}` : "";
+  return Date.parse(hour === undefined ? date : `${date}T${hour}:${minute}:${second}.${fraction}${offset}`);
 }

@@ -1,15 +1,16 @@
 /** Writes a restore point on the primary, and waits until it is in the archive. */
+
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Repository } from "@bulkhead/core/fleet";
 import { type Mark, timelineOf } from "@bulkhead/core/mscs";
-import { psqlCommand } from "../facts/queries.ts";
-import type { Host, Installation } from "./context.ts";
-import { asOwner } from "./programs.ts";
+import type { Installation } from "../server/layout.ts";
+import { queryLocally } from "../server/psql.ts";
+import type { BackupContext } from "./context.ts";
 
 const archiveWaitMs = 20_000;
 
-/** Its time proves that the archive has every earlier commit. Its name has its position, for `positionOfMark`. */
+/** Its time proves that the archive has every earlier commit. Its name has its position, for `backupToTest`. */
 const markScript = (
   token: string,
 ): string => `SELECT 'bulkhead-' || replace(pg_current_wal_insert_lsn()::text, '/', '-') || '-${token}' AS point \\gset
@@ -23,30 +24,22 @@ SELECT json_build_object('point', :'point', 'segment', :'segment',
 type Written = Pick<Mark, "point" | "systemId" | "history" | "locales"> & { segment: string };
 
 export async function writeMark(
-  { run, paths }: Host,
+  { run, paths }: BackupContext,
   { port }: Repository,
   { programs, major }: Installation,
 ): Promise<Mark> {
-  const psql = psqlCommand({ programs, port, socketDirectory: paths.sockets }, "postgres", [
-    "statement_timeout=10s",
-  ]);
-  const ask = (stdin: string): Promise<string> =>
-    asOwner(run, ["env", ...psql, "--set=ON_ERROR_STOP=1"], { stdin });
-  const { segment, ...mark } = JSON.parse(await ask(markScript(randomBytes(4).toString("hex")))) as Written;
+  const server = { programs, port, socketDirectory: paths.sockets };
+  const ask = <Row>(sql: string): Promise<Row> =>
+    queryLocally(run, server, { sql, options: ["statement_timeout=10s"], timeoutMs: 60_000 });
+  const { segment, ...mark } = await ask<Written>(markScript(randomBytes(4).toString("hex")));
   // A checkpoint can remove the status file, and the last archived file can be a history file.
-  const archived = `SELECT (pg_stat_file('pg_wal/archive_status/${segment}.done', true)).size IS NOT NULL
-    OR (SELECT last_archived_wal ~ '^[0-9A-F]{24}$' AND last_archived_wal >= '${segment}' FROM pg_stat_archiver);`;
+  const archived = `SELECT to_json(((pg_stat_file('pg_wal/archive_status/${segment}.done', true)).size IS NOT NULL
+    OR (SELECT last_archived_wal ~ '^[0-9A-F]{24}$' AND last_archived_wal >= '${segment}' FROM pg_stat_archiver)) IS TRUE);`;
   const deadline = performance.now() + archiveWaitMs;
   let isArchived = false;
   while (!isArchived && performance.now() < deadline) {
     await sleep(100);
-    isArchived = (await ask(archived)).trim() === "t";
+    isArchived = await ask<boolean>(archived);
   }
   return { ...mark, major, timeline: timelineOf(segment), isArchived };
-}
-
-/** A position shortly before the restore point, as PostgreSQL writes it. */
-export function positionOfMark({ point }: Mark): string | null {
-  const [, high, low] = /^bulkhead-([0-9A-F]+)-([0-9A-F]+)-/.exec(point) ?? [];
-  return high === undefined ? null : `${high}/${low}`;
 }

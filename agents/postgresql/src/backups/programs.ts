@@ -3,20 +3,23 @@
 import { join } from "node:path";
 import type { Execute, ExecuteOptions, Execution } from "@bulkhead/runtime";
 import { asPostgres } from "../server/access.ts";
-import type { BackupPaths } from "./context.ts";
+import type { MachinePaths } from "../server/machine.ts";
 
 /** Copying a large database can take days. The controller stops a task that it no longer waits for. */
 export const untimed: ExecuteOptions = { timeoutMs: 14 * 86_400_000 };
 
 export interface Stanza {
   run: Execute;
-  paths: BackupPaths;
+  paths: MachinePaths;
   stanza: string;
 }
 
-export const configFile = ({ config }: BackupPaths): string => join(config, "pgbackrest.conf");
+/** Records what a long task is doing. */
+export type Progress = (message: string) => Promise<void>;
+
+export const configFile = ({ config }: MachinePaths): string => join(config, "pgbackrest.conf");
 /** It also names the nodes. A restore refuses to run with those, so they have their own file. */
-export const backupConfigFile = ({ config }: BackupPaths): string => join(config, "backup.conf");
+export const backupConfigFile = ({ config }: MachinePaths): string => join(config, "backup.conf");
 
 export function outputOf(program: string, { code, stdout, stderr }: Execution): string {
   if (code === 0) return stdout;
@@ -82,9 +85,7 @@ export async function readControl(
 }
 
 /** For PGOPTIONS. A limit that is meant for the application's sessions would end a backup or a test. */
-export function withoutTimeouts(major: number): string {
+export function withoutTimeouts(major: number): string[] {
   const since = { statement: 0, lock: 0, idle_in_transaction_session: 0, idle_session: 14, transaction: 17 };
-  return Object.entries(since)
-    .flatMap(([name, first]) => (major >= first ? `-c ${name}_timeout=0` : []))
-    .join(" ");
+  return Object.entries(since).flatMap(([name, first]) => (major >= first ? `${name}_timeout=0` : []));
 }

@@ -2,11 +2,11 @@
 
 import { statfs } from "node:fs/promises";
 import { dirname } from "node:path";
-import { reserveOf, roomForCopy } from "@bulkhead/core/mscs";
+import { render } from "@bulkhead/core/fleet";
+import { refuseCopy, refuseWriting } from "@bulkhead/core/mscs";
 import { type Execute, unsandboxed } from "@bulkhead/runtime";
-import { asPostgres, hiddenBySandbox, shell } from "../server/access.ts";
+import { asPostgres, isHiddenBySandbox, shell } from "../server/access.ts";
 
-const megabyte = 1024 * 1024;
 const watchMs = 250;
 
 export class NoRoomError extends Error {}
@@ -24,7 +24,7 @@ async function diskOf(path: string): Promise<{ bytes: number; freeBytes: number 
 
 /** For the agent, whose sandbox shows another file system in place of some directories. */
 export async function repositoryDisk(run: Execute, directory: string): ReturnType<typeof diskOf> {
-  if (!hiddenBySandbox().some((hidden) => `${directory}/`.startsWith(`${hidden}/`))) return diskOf(directory);
+  if (!isHiddenBySandbox(directory)) return diskOf(directory);
   const script = `path=$1; while [ ! -e "$path" ]; do path=$(dirname "$path"); done; stat -f -c '%b %a %S' "$path"`;
   const [blocks = 0, free = 0, size = 0] = (await shell(unsandboxed(run), script, [directory]))
     .split(" ")
@@ -42,11 +42,8 @@ export async function sizeOfData(run: Execute, data: string): Promise<number> {
 
 /** Why there is no room for a copy of that much data, or null. */
 export async function shortageIn(directory: string, dataBytes: number): Promise<string | null> {
-  const { bytes, freeBytes } = await diskOf(directory);
-  const needed = roomForCopy(dataBytes, bytes);
-  return freeBytes >= needed
-    ? null
-    : `The restore needs ${Math.ceil(needed / megabyte)} MB in ${directory}, but only ${Math.floor(freeBytes / megabyte)} MB are free. Free up space or enlarge the disk.`;
+  const shortage = refuseCopy(directory, await diskOf(directory), dataBytes);
+  return shortage && render(shortage);
 }
 
 export async function checkRoom(directory: string, dataBytes: number): Promise<void> {
@@ -62,11 +59,9 @@ export async function whileRoom<Result>(
 ): Promise<Result> {
   const state = { stop: new AbortController(), error: null as Error | null };
   async function check(): Promise<void> {
-    const { bytes, freeBytes } = await diskOf(directory);
-    if (freeBytes >= reserveOf(bytes)) return;
-    state.error ??= new NoRoomError(
-      `The disk of ${directory} has too little room: Bulkhead leaves its last ${Math.floor(reserveOf(bytes) / megabyte)} MB free. Free up space or enlarge the disk.`,
-    );
+    const shortage = refuseWriting(directory, await diskOf(directory));
+    if (shortage === null) return;
+    state.error ??= new NoRoomError(render(shortage));
     state.stop.abort();
     state.stop = new AbortController();
   }

@@ -1,16 +1,24 @@
 /** Brings pgBackRest's files and units in line with the repositories in the machine's policy. */
 
-import { chown, mkdir, readFile, rename, rm } from "node:fs/promises";
+import { chown, mkdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Repository } from "@bulkhead/core/fleet";
-import { archiveScript, declaredDatabases } from "@bulkhead/core/mscs";
+import {
+  archiveScript,
+  backupTlsFiles,
+  directoriesStoredOn,
+  pgBackRestClients,
+  pgBackRestConfig,
+  type StanzaMember,
+  stanzaNodesConfig,
+} from "@bulkhead/core/mscs";
 import { resolveSecrets, secretsUsedBy } from "@bulkhead/core/secrets";
 import type { BundleSecrets } from "@bulkhead/protocol";
-import { executeOk, readOrNull, replaceFile, unsandboxed, writeIfChanged } from "@bulkhead/runtime";
+import { readOrNull, unsandboxed, writeIfChanged } from "@bulkhead/runtime";
+import { writePrivate } from "../server/machine.ts";
 import { archiveScriptText } from "./archive-script.ts";
 import { resultsDirectory } from "./back-up.ts";
-import { clientsOf, configText, type Member, nodesText, tlsFiles } from "./config-text.ts";
-import { type Host, installationOf, repositoryOfStanza } from "./context.ts";
+import { type BackupContext, repositoryOfStanza } from "./context.ts";
 import { backupConfigFile, configFile, outputOf } from "./programs.ts";
 import { ensurePgBackRest } from "./software.ts";
 import { installUnits, type ServerNeeds, serverFiles, timerFiles } from "./units.ts";
@@ -25,36 +33,35 @@ if ls -A -- "$1/" | grep -qvxF lost+found; then
 fi
 chown postgres: -- "$1" && chmod 750 -- "$1"`;
 
-const scheduleFile = ({ stateDir }: Host): string => join(stateDir, "backup-schedules.json");
+const scheduleFile = ({ stateDir }: BackupContext): string => join(stateDir, "backup-schedules.json");
 
 /** `full` are the directories of the repositories without room. Resolves with null if the machine has no part in any backups. */
 export async function setUp(
-  host: Host,
+  host: BackupContext,
   secrets: BundleSecrets,
   full: readonly string[],
 ): Promise<ServerNeeds | null> {
   const { run, paths, node, policy } = host;
   const named = secrets.named ?? {};
-  const listed = policy?.repositories ?? [];
+  const listed = policy.repositories ?? [];
   if (listed.length === 0) return remove(host).then(() => null);
   const tls = secrets.backupTls;
   if (tls === undefined) throw new Error("The policy has backups, but no certificate for pgBackRest.");
   const missing = secretsUsedBy(listed).find((id) => !Object.hasOwn(named, id));
   if (missing !== undefined) throw new Error(`The backups need the secret ${missing}, which was not sent.`);
   const version = await ensurePgBackRest(run);
-  const members: Member[] = [];
+  const members: StanzaMember[] = [];
   for (const repository of resolveSecrets(listed, named))
     members.push({
       repository,
       database: repository.machine.node === node ? null : await databaseOf(host, repository),
     });
-  const text = configText(host, members, version);
-  const stored = listed.filter(({ machine, s3 }) => machine.node === node && s3 === null);
-  for (const directory of new Set([paths.work, ...stored.map((one) => one.directory)]))
+  const text = pgBackRestConfig(host, members, version);
+  for (const directory of [paths.work, ...directoriesStoredOn(listed, node)])
     outputOf("Creating a directory", await unsandboxed(run)("sh", ["-c", claimScript, "sh", directory]));
-  const files = tlsFiles(paths);
-  for (const part of ["caCert", "cert", "key"] as const) await writePrivate(host, files[part], tls[part]);
-  await writePrivate(host, configFile(paths), text);
+  const files = backupTlsFiles(paths);
+  for (const part of ["caCert", "cert", "key"] as const) await writePrivate(host.run, files[part], tls[part]);
+  await writePrivate(host.run, configFile(paths), text);
   await writeIfChanged(join(paths.config, archiveScript), archiveScriptText, 0o644);
   await mkdir(resultsDirectory(host), { recursive: true });
   const majors = members.flatMap(({ database }) => database?.major ?? []);
@@ -63,34 +70,23 @@ export async function setUp(
   return server;
 }
 
-async function databaseOf(host: Host, { group }: Repository): Promise<Member["database"]> {
-  const databases = host.policy?.service === "mscs" ? declaredDatabases(host.policy.mscs) : [];
-  const resource = databases.find((one) => one.group.name === group)?.resource.name ?? "";
+async function databaseOf(host: BackupContext, { group }: Repository): Promise<StanzaMember["database"]> {
   // The resource agent reports an unusable installation. Once that is fixed, the archiver runs in the data directory.
-  const { data, major } = await installationOf(host, { group, resource }).catch(() => ({
+  const { data, major } = await host.locate({ group }).catch(() => ({
     data: "/proc/self/cwd",
     major: 0,
   }));
   return { data, major: Number(major) };
 }
 
-/** The file has its owner before it has its name, because the archiver can read it at any time. */
-async function writePrivate({ run }: Host, path: string, text: string): Promise<void> {
-  if ((await readOrNull(path))?.toString() === text) return;
-  const uid = Number(await executeOk(run, ["id", "-u", "postgres"]));
-  await replaceFile(`${path}.new`, text, { mode: 0o600, isDurable: true });
-  await chown(`${path}.new`, uid, -1);
-  await rename(`${path}.new`, path);
-}
-
 /** The nodes' data directories, by stanza. */
-export async function readSchedules(host: Host): Promise<Map<string, string>> {
+export async function readSchedules(host: BackupContext): Promise<Map<string, string>> {
   const text = (await readOrNull(scheduleFile(host)))?.toString() ?? "[]";
   return new Map(JSON.parse(text) as [string, string][]);
 }
 
 export async function schedule(
-  host: Host,
+  host: BackupContext,
   server: ServerNeeds,
   { stanza, dataDir }: Record<"stanza" | "dataDir", string>,
 ): Promise<void> {
@@ -100,31 +96,36 @@ export async function schedule(
 }
 
 async function applySchedules(
-  host: Host,
+  host: BackupContext,
   needs: ServerNeeds,
   directories: ReadonlyMap<string, string>,
 ): Promise<void> {
   const { paths, node, policy } = host;
-  const repositories = policy?.repositories ?? [];
+  const repositories = policy.repositories ?? [];
   const scheduled = repositories.flatMap((repository) => {
     const data = directories.get(repository.stanza);
     return repository.machine.node === node && data !== undefined ? [{ repository, data }] : [];
   });
-  const nodes = scheduled.map(({ repository, data }) => nodesText(repository, data, paths)).join("");
+  const nodes = scheduled.map(({ repository, data }) => stanzaNodesConfig(repository, data, paths)).join("");
   if (scheduled.length === 0) await rm(backupConfigFile(paths), { force: true });
-  else await writePrivate(host, backupConfigFile(paths), (await readFile(configFile(paths), "utf8")) + nodes);
+  else
+    await writePrivate(
+      host.run,
+      backupConfigFile(paths),
+      (await readFile(configFile(paths), "utf8")) + nodes,
+    );
   // Those of removed stanzas stay, so that the timers return if that deployment is rolled back.
   await writeIfChanged(scheduleFile(host), JSON.stringify([...directories]), 0o600);
   const units = scheduled.flatMap(({ repository }) => Object.entries(timerFiles(host, repository)));
-  const server = clientsOf(repositories, node).size > 0 ? serverFiles(paths, needs) : {};
+  const server = pgBackRestClients(repositories, node).size > 0 ? serverFiles(paths, needs) : {};
   await installUnits(host, { ...server, ...Object.fromEntries(units) });
 }
 
-async function remove(host: Host): Promise<void> {
+async function remove(host: BackupContext): Promise<void> {
   const { paths } = host;
-  if ((await readOrNull(tlsFiles(paths).caCert)) === null) return;
+  if ((await readOrNull(backupTlsFiles(paths).caCert)) === null) return;
   await installUnits(host, {});
-  const { caCert, cert, key } = tlsFiles(paths);
+  const { caCert, cert, key } = backupTlsFiles(paths);
   // The CA's certificate is written first and removed last, so it shows that something is left.
   for (const path of [
     resultsDirectory(host),

@@ -12,6 +12,7 @@ import {
   thisDistribution,
   unsandboxed,
 } from "@bulkhead/runtime";
+import { findServer } from "../server/programs.ts";
 
 const noClusterFile = "/etc/postgresql-common/createcluster.d/bulkhead.conf";
 
@@ -62,22 +63,6 @@ export async function ensurePgBackRest(run: Execute): Promise<string> {
       `pgBackRest ${version} has no TLS server. Install version ${firstVersionWith("restores")} or newer.`,
     );
   return version;
-}
-
-/** The directory of that version's programs, or null. */
-export async function findServer(run: Execute, major: string): Promise<string | null> {
-  const directories = [
-    `/usr/lib/postgresql/${major}/bin`,
-    `/usr/pgsql-${major}/bin`,
-    `/usr/lib/postgresql${major}/bin`,
-    "/usr/bin",
-  ];
-  for (const directory of directories) {
-    if ((await missingPrograms([`${directory}/postgres`])).length > 0) continue;
-    const { stdout } = await run(`${directory}/postgres`, ["-V"]);
-    if (/\d+/.exec(stdout)?.[0] === major) return directory;
-  }
-  return null;
 }
 
 export async function installServer(run: Execute, major: string): Promise<string> {

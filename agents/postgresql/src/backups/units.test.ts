@@ -2,18 +2,19 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { defaultPaths, type Host } from "./context.ts";
+import { defaultPaths } from "../server/machine.ts";
+import type { BackupContext } from "./context.ts";
 import { installUnits, serverFiles, skippedRuns } from "./units.ts";
 
 it("restarts the server for a new version, also if systemd's first reload fails", async () => {
   const directory = mkdtempSync(join(tmpdir(), "bulkhead-units-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const systemd = { isFailing: false, verbs: [] as (string | undefined)[] };
-  const run: Host["run"] = (_, [verb]) => {
+  const run: BackupContext["run"] = (_, [verb]) => {
     systemd.verbs.push(verb);
     return Promise.resolve({ code: systemd.isFailing ? 1 : 0, stdout: "", stderr: "" });
   };
-  const host = { run, stateDir: directory, paths: { ...defaultPaths, units: directory } } as Host;
+  const host = { run, stateDir: directory, paths: { ...defaultPaths, units: directory } } as BackupContext;
   const install = (version: string) =>
     installUnits(host, serverFiles(host.paths, { version, major: 15, full: [] }));
   await install("2.45");

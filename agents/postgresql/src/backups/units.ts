@@ -4,8 +4,10 @@ import { readdir, rm } from "node:fs/promises";
 import { join } from "node:path";
 import { backupUnit, type Repository } from "@bulkhead/core/fleet";
 import { executeOk, readOrNull, writeIfChanged } from "@bulkhead/runtime";
+import type { MachinePaths } from "../server/machine.ts";
+import { optionsVariable } from "../server/psql.ts";
 import { backupPlaceOf, type ScheduledBackup } from "./back-up.ts";
-import type { BackupPaths, Host } from "./context.ts";
+import type { BackupContext } from "./context.ts";
 import { configFile, withoutTimeouts } from "./programs.ts";
 
 /** Texts by file name. */
@@ -38,7 +40,7 @@ export interface ServerNeeds {
 }
 
 /** The file is named in the environment, because the server reads it again for each client and ignores its own arguments then. */
-export function serverFiles(paths: BackupPaths, { version, major, full }: ServerNeeds): UnitFiles {
+export function serverFiles(paths: MachinePaths, { version, major, full }: ServerNeeds): UnitFiles {
   return {
     [serverUnit]: `${header}
 [Unit]
@@ -49,7 +51,7 @@ StartLimitIntervalSec=0
 [Service]
 Type=exec
 Environment=PGBACKREST_CONFIG=${configFile(paths)}
-Environment=${quoted(`PGOPTIONS=${withoutTimeouts(major)}`)}
+Environment=${quoted(optionsVariable(withoutTimeouts(major)))}
 ExecStart=/usr/bin/env pgbackrest server
 ExecReload=/usr/bin/env kill -HUP $MAINPID
 Restart=always
@@ -77,7 +79,7 @@ export function skippedRuns(dailyAt: string, year: number): { isSunday: boolean;
 
 const noteFailure = `[ "$SERVICE_RESULT" = success ] || [ "$EXIT_STATUS" = ${recordedFailure} ] || echo "Its unit $1 has failed ($SERVICE_RESULT $EXIT_STATUS)." >"$2"`;
 
-export function timerFiles(host: Host, repository: Repository): UnitFiles {
+export function timerFiles(host: BackupContext, repository: Repository): UnitFiles {
   const { stanza, dailyAt } = repository;
   const place = backupPlaceOf(host, repository);
   const skipped = skippedRuns(dailyAt, new Date().getFullYear());
@@ -128,7 +130,7 @@ WantedBy=timers.target
 }
 
 /** Installs and starts these units, and removes Bulkhead's other backup units. */
-export async function installUnits({ run, paths, stateDir }: Host, files: UnitFiles): Promise<void> {
+export async function installUnits({ run, paths, stateDir }: BackupContext, files: UnitFiles): Promise<void> {
   const systemctl = (...args: string[]): Promise<string> =>
     executeOk(run, ["systemctl", ...args], { timeoutMs: 120_000 });
   const isEnabledUnit = (name: string): boolean => name === serverUnit || name.endsWith(".timer");

@@ -1,11 +1,18 @@
 /** Keeps a machine's part of the backups set up while its pgBackRest is updated, and while a repository's disk fills up or is freed. */
+
 import { stat } from "node:fs/promises";
 import { errorText } from "@bulkhead/core/fleet";
-import { type BackupStatus, reserveOf } from "@bulkhead/core/mscs";
+import {
+  type BackupStatus,
+  directoriesStoredOn,
+  fullRepositories,
+  isSetupOutdated,
+  type SetupBasis,
+} from "@bulkhead/core/mscs";
 import type { BundleSecrets } from "@bulkhead/protocol";
 import { createSerialQueue, readOrNull } from "@bulkhead/runtime";
 import { backupPlaceOf } from "./back-up.ts";
-import type { Host } from "./context.ts";
+import type { BackupContext } from "./context.ts";
 import { ArchiveCache } from "./repository.ts";
 import { repositoryDisk } from "./room.ts";
 import { setUp } from "./setup.ts";
@@ -22,10 +29,10 @@ export class Upkeep {
   readonly cache: ArchiveCache = new ArchiveCache();
   /** Null until the machine is set up. */
   server: ServerNeeds | null = null;
-  #stamp: string | null = null;
+  #basis: SetupBasis | null = null;
   #timer: NodeJS.Timeout | undefined;
 
-  apply(host: Host, secrets: BundleSecrets): Promise<void> {
+  apply(host: BackupContext, secrets: BundleSecrets): Promise<void> {
     return this.changes.run(async () => {
       clearTimeout(this.#timer);
       this.#timer = undefined;
@@ -33,8 +40,8 @@ export class Upkeep {
     });
   }
 
-  async status(host: Host, stanza: string): Promise<BackupStatus> {
-    const own = host.policy?.repositories?.find(
+  async status(host: BackupContext, stanza: string): Promise<BackupStatus> {
+    const own = host.policy.repositories?.find(
       (one) => one.stanza === stanza && one.machine.node === host.node,
     );
     const { repository, resultFile } = own ? backupPlaceOf(host, own) : {};
@@ -51,36 +58,26 @@ export class Upkeep {
     };
   }
 
-  async #setUp(host: Host, secrets: BundleSecrets): Promise<void> {
-    const stamp = await programStamp();
-    this.server = await setUp(host, secrets, await this.#fullRepositories(host));
-    this.#stamp = stamp ?? (await programStamp());
+  async #setUp(host: BackupContext, secrets: BundleSecrets): Promise<void> {
+    const basis = await this.#readBasis(host);
+    this.server = await setUp(host, secrets, basis.full);
+    // The setup may have installed the program.
+    this.#basis = this.server && { ...basis, programStamp: basis.programStamp ?? (await programStamp()) };
   }
 
-  async #fullRepositories(host: Host): Promise<string[]> {
-    const full = [];
-    for (const directory of storedOn(host)) {
-      const { bytes, freeBytes } = await repositoryDisk(host.run, directory);
-      // Each change restarts the server, so a repository opens again only with some room.
-      if (freeBytes < reserveOf(bytes) * (this.server?.full.includes(directory) ? 1.1 : 1))
-        full.push(directory);
-    }
-    return full;
+  async #readBasis(host: BackupContext): Promise<SetupBasis> {
+    const disks = new Map<string, Awaited<ReturnType<typeof repositoryDisk>>>();
+    for (const directory of storedOn(host)) disks.set(directory, await repositoryDisk(host.run, directory));
+    return { programStamp: await programStamp(), full: fullRepositories(disks, this.#basis?.full ?? []) };
   }
 
-  #watch(host: Host, secrets: BundleSecrets, afterMs: number): void {
-    if (!host.policy?.repositories?.length) return;
+  #watch(host: BackupContext, secrets: BundleSecrets, afterMs: number): void {
+    if (!host.policy.repositories?.length) return;
     const check = async (): Promise<void> => {
       if (this.#timer !== timer) return;
       let nextMs = storedOn(host).length > 0 ? watchMs : nodeWatchMs;
       try {
-        const [stamp, full] = [await programStamp(), await this.#fullRepositories(host)];
-        // A package manager removes the program for a moment.
-        if (
-          stamp !== null &&
-          this.server &&
-          (stamp !== this.#stamp || full.join("\0") !== this.server.full.join("\0"))
-        )
+        if (this.#basis && isSetupOutdated(this.#basis, await this.#readBasis(host)))
           await this.#setUp(host, secrets);
       } catch (error) {
         host.log.warn({ problem: errorText(error) }, "cannot renew the setup of the backups");
@@ -93,9 +90,5 @@ export class Upkeep {
   }
 }
 
-function storedOn({ policy, node }: Host): string[] {
-  const stored = (policy?.repositories ?? []).filter(
-    ({ machine, s3 }) => machine.node === node && s3 === null,
-  );
-  return [...new Set(stored.map(({ directory }) => directory))];
-}
+const storedOn = ({ policy, node }: BackupContext): string[] =>
+  directoriesStoredOn(policy.repositories ?? [], node);

@@ -1,10 +1,19 @@
-/** Leaves requests for a database's resource agent on this node. It has room for one at a time. */
+/**
+ * Leaves requests for a database's resource agent on this node, which alone may start, stop or promote the server.
+ *
+ * A request is a verb in a node attribute of Pacemaker. The resource agent reads it in its next full check, removes it and acts
+ * (ocf/replicated/requests.sh). It sends no answer, so the caller watches the server for the result.
+ *
+ * The attribute holds one verb, so a sender waits until it is empty. `check` only speeds up what would happen anyway, and is skipped
+ * instead. A request that is not taken in time is withdrawn, because it would otherwise restart or promote a server much later.
+ */
 
 import { errorText } from "@bulkhead/core/fleet";
 import { leaveRequest, reportedAttribute, withFleetNames } from "@bulkhead/pacemaker";
 import { waitUntil } from "@bulkhead/runtime";
-import { type Machine, runningLayout, type Target } from "../server/database.ts";
-import { queryLocally } from "../server/sql.ts";
+import { type PairDatabase, requireSource, runningLayout } from "../server/database.ts";
+import type { Machine } from "../server/machine.ts";
+import { queryLocally } from "../server/psql.ts";
 
 const busyLimitMs = 5_000;
 /** A request that waits any longer would take effect when nobody expects it. */
@@ -24,7 +33,7 @@ export class Requests {
   }
 
   /** Never rejects: without the request, the resource agent finds the new files in its next full check. */
-  async announceFiles(target: Target): Promise<void> {
+  async announceFiles(target: PairDatabase): Promise<void> {
     const { log, layoutOf } = this.#machine;
     const slot = this.#slotOf(target);
     try {
@@ -35,24 +44,24 @@ export class Requests {
     }
   }
 
-  async restartReplica(target: Target): Promise<void> {
+  async restartReplica(target: PairDatabase): Promise<void> {
     if (await this.#isPrimary(target))
       throw new Error(`${this.#machine.node} has the primary, so it was not restarted.`);
     await this.#send(target, "restart");
   }
 
   /** Repeating it after the promotion changes nothing. */
-  async cutOver(target: Target): Promise<void> {
-    if (!target.resource.follow) throw new Error(`${target.group.name} follows no source.`);
+  async cutOver(target: PairDatabase): Promise<void> {
+    requireSource(target);
     if (!(await this.#isPrimary(target))) await this.#send(target, "cutover");
   }
 
-  async #isPrimary(target: Target): Promise<boolean> {
+  async #isPrimary(target: PairDatabase): Promise<boolean> {
     const layout = await runningLayout(this.#machine, target);
     return queryLocally<boolean>(this.#machine.run, layout, "SELECT to_json(NOT pg_is_in_recovery())");
   }
 
-  async #send(target: Target, verb: string): Promise<void> {
+  async #send(target: PairDatabase, verb: string): Promise<void> {
     const { clock, log, node } = this.#machine;
     const slot = this.#slotOf(target);
     // The resource agent removes a `check` when it is done, and would remove a request that has replaced it.
@@ -72,7 +81,7 @@ export class Requests {
     await slot.write(verb);
   }
 
-  #slotOf({ id, policy }: Target): Slot {
+  #slotOf({ id, policy }: PairDatabase): Slot {
     const { node } = this.#machine;
     const run = withFleetNames(this.#machine.run, () => ({ node, policy }));
     return {

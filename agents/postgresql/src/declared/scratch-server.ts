@@ -1,28 +1,17 @@
 /** Starts an empty, temporary server with the planned settings and clients, to see whether PostgreSQL accepts them. */
-import { hbaLines } from "@bulkhead/core/mscs";
-import { psqlCommand } from "../facts/queries.ts";
-import { type Software, softwareSql } from "../move-in/installation.ts";
-import { type SettingRow, settingsSql } from "../move-in/server-settings.ts";
+import { readFile } from "node:fs/promises";
+import { configValue, hbaLines, settingLines, type Trial, type TrialFacts } from "@bulkhead/core/mscs";
+import { unsandboxed } from "@bulkhead/runtime";
 import { asPostgres } from "../server/access.ts";
-import type { Location, Machine, Target } from "../server/database.ts";
-import { quoted, settingLines } from "./files.ts";
+import type { PairDatabase } from "../server/database.ts";
+import type { Location } from "../server/layout.ts";
+import type { Machine } from "../server/machine.ts";
+import { psqlCommand } from "../server/psql.ts";
+import { type SettingRow, type Software, settingsSql, softwareSql } from "../server/settings.ts";
+import { sortedSettings } from "./files.ts";
 
-export interface ScratchFacts {
-  /** The settings that the checks read. */
-  values: Record<string, string>;
-  /** Declared settings that an extension rejects. It only warns about them at a start. */
-  rejected: string[];
-  /** `line` counts from 1 in the declared clients. */
-  invalidClients: { line: number; error: string }[];
-  sharedBytes: number;
-  settings: SettingRow[];
-  software: Software;
-}
-
-export type Trial =
-  /** `hasTls` is false if the configured TLS could not be tried. */
-  | { outcome: "started"; facts: ScratchFacts; hasTls: boolean }
-  | { outcome: "rejected" | "untried"; cause: string };
+type ScratchFacts = TrialFacts & { settings: SettingRow[]; software: Software };
+export type ScratchTrial = Trial<ScratchFacts>;
 
 /** These keep the server away from the real one's files, port, archive and huge pages, and run no command of the plan. */
 const isolation = [
@@ -106,9 +95,9 @@ env "$@" -h "$scratch" </dev/null || exit ${rejectedExit}`;
 
 export async function tryOnScratchServer(
   machine: Machine,
-  target: Target,
+  target: PairDatabase,
   location: Location,
-): Promise<Trial> {
+): Promise<ScratchTrial> {
   const { programs, data, major, config } = location;
   const hba = ["local all postgres trust", ...hbaLines(target.clients)].join("\n");
   const options = ["statement_timeout=10s", "exit_on_error=off"];
@@ -117,16 +106,25 @@ export async function tryOnScratchServer(
     "-c",
     factsSql,
   ];
-  const args = [programs, data, `${major}`, config, `include ${quoted(config)}`, hba, ...psql];
-  const { code, stdout, stderr } = await asPostgres(machine.outside)(
+  const args = [programs, data, major, config, `include ${configValue(config)}`, hba, ...psql];
+  const { code, stdout, stderr } = await asPostgres(unsandboxed(machine.run))(
     "nice",
     ["-n", "10", "sh", "-c", script, "sh", ...args],
-    { stdin: `${settingLines(target.settings).join("\n")}\n`, timeoutMs: 40_000 },
+    { stdin: settingLines(sortedSettings(target.settings)), timeoutMs: 40_000 },
   );
   if (code === rejectedExit) return { outcome: "rejected", cause: causeIn(stderr) };
   if (code !== 0) return { outcome: "untried", cause: stderr.trim().split("\n")[0] || "it took too long" };
-  const [tls, facts = ""] = stdout.split("\n");
-  return { outcome: "started", facts: JSON.parse(facts) as ScratchFacts, hasTls: tls === "on" };
+  const [tls, json] = stdout.split("\n");
+  if (!json) return { outcome: "untried", cause: "psql has printed nothing" };
+  const facts = JSON.parse(json) as Omit<ScratchFacts, "hasTls" | "memory">;
+  return { outcome: "started", facts: { ...facts, hasTls: tls === "on", memory: await readMemory() } };
+}
+
+async function readMemory(): Promise<TrialFacts["memory"]> {
+  const text = await readFile("/proc/meminfo", "utf8");
+  const sizeOf = (name: string): number =>
+    Number(new RegExp(`^${name}: +(\\d+)`, "m").exec(text)?.[1] ?? 0) * 1024;
+  return { totalBytes: sizeOf("MemTotal"), hugePageBytes: sizeOf("Hugetlb") };
 }
 
 /** PostgreSQL's own words, without the temporary files and the lines of a normal start and stop. */

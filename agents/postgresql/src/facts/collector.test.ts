@@ -5,10 +5,10 @@ import type { PostgresFacts } from "@bulkhead/core/mscs";
 import { type Execute, execute, executeOk } from "@bulkhead/runtime";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { asPostgres } from "../server/access.ts";
+import type { Layout } from "../server/layout.ts";
 import { Collector } from "./collector.ts";
 import { type Needs, noNeeds } from "./needs.ts";
 import { PathWatch } from "./path-watch.ts";
-import type { Layout } from "./queries.ts";
 
 const programs =
   process.env["BULKHEAD_TEST_POSTGRES"] ?? globSync("/usr/lib/postgresql/*/bin").sort().at(-1) ?? "";

@@ -1,13 +1,17 @@
 /** Collects this node's facts about one PostgreSQL resource. A poll that finds nothing changed and nothing due runs at most `stat`. */
+
 import { isRaisedOnReplica, type PostgresFacts, reportedSetting } from "@bulkhead/core/mscs";
 import type { Clock, Execute } from "@bulkhead/runtime";
 import type { Session } from "../rest/session.ts";
-import { asPostgres, createReader, hiddenBySandbox } from "../server/access.ts";
-import { Databases } from "./databases.ts";
-import { examineInstallation, type Installation } from "./installation.ts";
+import { asPostgres, hiddenBySandbox } from "../server/access.ts";
+import type { Layout } from "../server/layout.ts";
+import { queryOrNull } from "../server/psql.ts";
+import { CatalogScanner } from "./catalog-scanner.ts";
+import { createReader } from "./config-files.ts";
+import { examineInstallation, type InstallationFacts } from "./installation.ts";
 import { type Exchange, type Needs, noNeeds } from "./needs.ts";
 import type { PathWatch } from "./path-watch.ts";
-import { type Layout, query, type ServerState, serverQuery } from "./queries.ts";
+import { type ServerState, serverQuery } from "./queries.ts";
 
 /** For the changes that leave no trace in a file. */
 const roundMs = 10_000;
@@ -27,7 +31,7 @@ type Stamps = Map<string, string>;
 
 export class Collector {
   readonly #options: CollectorOptions;
-  readonly #databases: Databases;
+  readonly #databases: CatalogScanner;
   #server: ServerState | null = null;
   #serverStamp = "";
   #isSettling = false;
@@ -37,11 +41,11 @@ export class Collector {
   #wasServing = false;
   #roundAtMs = Number.NEGATIVE_INFINITY;
   #peerNeeds: Needs | null = null;
-  #examined: (Installation & { key: string; atMs: number; paths: string[] }) | null = null;
+  #examined: (InstallationFacts & { key: string; atMs: number; paths: string[] }) | null = null;
 
   constructor(options: CollectorOptions) {
     this.#options = options;
-    this.#databases = new Databases(asPostgres(options.run));
+    this.#databases = new CatalogScanner(options.run);
   }
 
   /** Makes the next poll look for changes that leave no trace in a file, too. */
@@ -158,15 +162,13 @@ export class Collector {
   async #queryServer(layout: Layout): Promise<ServerState | null> {
     const { run, session } = this.#options;
     const answer = await session?.ask(serverQuery);
-    return answer
-      ? (JSON.parse(answer) as ServerState)
-      : query(asPostgres(run), layout, ["postgres", serverQuery]);
+    return answer ? (JSON.parse(answer) as ServerState) : queryOrNull(run, layout, ["postgres", serverQuery]);
   }
 
   async #examine(
     input: { layout: Layout; mounts: readonly string[]; needs: Needs; isPrimary: boolean },
     stamps: Stamps,
-  ): Promise<Installation | null> {
+  ): Promise<InstallationFacts | null> {
     const { clock } = this.#options;
     const run = asPostgres(this.#options.run);
     const { layout, mounts, needs, isPrimary } = input;

@@ -1,8 +1,63 @@
-/** Parses postgresql.conf, pg_hba.conf and pg_ident.conf, because the standby of a shared disk has no server to ask. */
+/** Reads postgresql.conf, pg_hba.conf and pg_ident.conf, because the standby of a shared disk has no server to ask. */
+
 import { hash } from "node:crypto";
 import { basename, dirname, resolve } from "node:path";
-import type { PostgresFacts } from "@bulkhead/core/mscs";
-import type { Reader, ServerFile } from "../server/access.ts";
+import { assignmentsIn, type PostgresFacts } from "@bulkhead/core/mscs";
+import type { Execute } from "@bulkhead/runtime";
+import { shell } from "../server/access.ts";
+
+export interface ServerFile {
+  path: string;
+  /** A directory's text is its listing. Null if it is missing or unreadable. */
+  text: string | null;
+  mode: number;
+  uid: number;
+  /** It is on a disk that moves with a group. */
+  isShared: boolean;
+  /** This node cannot see it now, which does not mean that it is missing. */
+  isHidden: boolean;
+}
+
+export interface Reader {
+  read(path: string): Promise<ServerFile>;
+  /** The paths to watch for changes, including all that were read. */
+  paths: Set<string>;
+}
+
+const readScript = `echo "$(readlink -m -- "$1")"
+if [ -r "$1" ] && stat -L -c '%a %u' -- "$1"; then
+  if [ -d "$1" ]; then ls -Lp -- "$1"; elif [ -f "$1" ]; then head -c 2000000 -- "$1"; fi
+fi`;
+
+export function createReader(run: Execute, directories: { shared: string[]; hidden: string[] }): Reader {
+  const paths = new Set<string>();
+  const files = new Map<string, ServerFile>();
+  async function load(path: string): Promise<ServerFile> {
+    const [target = "", status = "", ...lines] = (await shell(run, readScript, [path])).split("\n");
+    const [mode = "0", uid] = status.split(" ");
+    const isIn = (directory: string) =>
+      [path, target].some((item) => `${item}/`.startsWith(directory.replace(/\/*$/, "/")));
+    const isHidden = directories.hidden.some(isIn);
+    const text = status === "" || isHidden ? null : lines.join("\n");
+    return {
+      path,
+      text,
+      mode: Number.parseInt(mode, 8),
+      uid: Number(uid),
+      isShared: directories.shared.some(isIn),
+      isHidden,
+    };
+  }
+  return {
+    paths,
+    async read(path) {
+      const file = files.get(path) ?? (await load(path));
+      paths.add(path);
+      files.set(path, file);
+      return file;
+    },
+  };
+}
 
 const includeDirective = /^include(_if_exists|_dir)?$/;
 
@@ -36,7 +91,7 @@ export async function readSettings(reader: Reader, roots: readonly Include[]): P
       if (parents.some((parent) => parent.path === file.path)) continue;
       if (file.text === null && directive !== "include_if_exists")
         found[file.isHidden ? "hidden" : "unreadable"].push(file.path);
-      for (const [name, value] of assignments(file.text ?? "")) {
+      for (const [name, value] of assignmentsIn(file.text ?? "")) {
         if (includeDirective.test(name))
           await visit({ directive: name, path: resolve(dirname(file.path), value) }, [file, ...parents]);
         else found.values.set(name, { value, isShared: file.isShared });
@@ -45,14 +100,6 @@ export async function readSettings(reader: Reader, roots: readonly Include[]): P
   }
   for (const root of roots) await visit(root, []);
   return found;
-}
-
-function assignments(text: string): [string, string][] {
-  const line = /^[ \t]*([\w.]+)\b[ \t]*=?[ \t]*(?:'((?:[^'\\\n]|\\.|'')*)'|([^\s#'=]+))[ \t\r]*(?:#.*)?$/gm;
-  return [...text.matchAll(line)].map(([, name = "", quoted = "", bare]) => [
-    name.toLowerCase(),
-    bare ?? quoted.replaceAll(/['\\](.)/g, "$1"),
-  ]);
 }
 
 interface Rule {

@@ -3,13 +3,14 @@
 import { dirname, resolve } from "node:path";
 import { type PostgresFacts, postgresSettings, reportedSetting } from "@bulkhead/core/mscs";
 import type { Execute } from "@bulkhead/runtime";
-import { type Reader, shell } from "../server/access.ts";
-import { digestsOf, readRules, readSettings, type Settings } from "./config-files.ts";
+import { shell } from "../server/access.ts";
+import type { Layout } from "../server/layout.ts";
+import { digestsOf, type Reader, readRules, readSettings, type Settings } from "./config-files.ts";
 import type { Needs } from "./needs.ts";
-import { fileSettings, type Layout } from "./queries.ts";
+import { fileSettings } from "./queries.ts";
 import { tlsFacts } from "./tls.ts";
 
-export interface Installation {
+export interface InstallationFacts {
   facts: Pick<
     PostgresFacts,
     | "settings"
@@ -25,7 +26,7 @@ export interface Installation {
   shared: Pick<Needs, "settings" | "includes">;
 }
 
-interface Subject {
+interface Examination {
   run: Execute;
   reader: Reader;
   layout: Layout;
@@ -45,7 +46,7 @@ const unreadable = (path: string) => ({
   fix: "Copy it from the other node, readable by the user postgres",
 });
 
-export async function examineInstallation(subject: Subject): Promise<Installation> {
+export async function examineInstallation(subject: Examination): Promise<InstallationFacts> {
   const { reader, layout, needs, fixed, nowMs } = subject;
   const files = await readSettings(reader, [
     { directive: "include", path: layout.config },
@@ -96,7 +97,7 @@ export async function examineInstallation(subject: Subject): Promise<Installatio
 }
 
 /** PostgreSQL's own message can quote a password, so only the place of the error is reported. */
-async function settingsFaults({ run, layout }: Subject, files: Settings): Promise<Faults> {
+async function settingsFaults({ run, layout }: Examination, files: Settings): Promise<Faults> {
   const { programs, config, data } = layout;
   if (files.unreadable.length > 0) return files.unreadable.map(unreadable);
   if (files.hidden.length > 0) return [];
@@ -124,7 +125,7 @@ async function settingsFaults({ run, layout }: Subject, files: Settings): Promis
 }
 
 async function accessRules(
-  { reader, layout }: Subject,
+  { reader, layout }: Examination,
   values: Values,
 ): Promise<Pick<PostgresFacts, "rules" | "faults">> {
   async function load(kind: string) {
@@ -150,7 +151,7 @@ async function accessRules(
 }
 
 async function requirements(
-  subject: Subject,
+  subject: Examination,
   values: Values,
 ): Promise<Pick<PostgresFacts, "requirements" | "faults">> {
   const { run, reader, needs } = subject;
@@ -188,7 +189,7 @@ function libraryName(name: string): string {
 }
 
 async function libraries(
-  { reader, layout }: Subject,
+  { reader, layout }: Examination,
   names: string[],
   searchPath = "",
 ): Promise<PostgresFacts["requirements"]> {
@@ -223,7 +224,7 @@ async function libraries(
  * The version of a collation library matters only if the database sorts with it. The standby learns that late, so it reports
  * every version, and only those of the primary are compared.
  */
-async function versions({ run, reader, layout, needs, isPrimary }: Subject): Promise<Values> {
+async function versions({ run, reader, layout, needs, isPrimary }: Examination): Promise<Values> {
   const usesLibc = !isPrimary || needs.locales.some((name) => !/^(C|POSIX)(\.|$)/.test(name));
   const usesIcu = !isPrimary || needs.usesIcu;
   const program = `${layout.programs}/postgres`;

@@ -2,20 +2,9 @@
 
 import { droppedWalFile, type PostgresFacts, postgresSettings } from "@bulkhead/core/mscs";
 import type { Execute } from "@bulkhead/runtime";
+import type { Layout } from "../server/layout.ts";
+import { queryOrNull } from "../server/psql.ts";
 import type { CatalogNeeds } from "./needs.ts";
-
-export interface Layout {
-  data: string;
-  /** The admin's postgresql.conf. */
-  config: string;
-  /** The file with the fleet file's settings, if there is one. */
-  declared?: string;
-  programs: string;
-  port: number;
-  socketDirectory: string;
-  /** Null on a shared disk. */
-  replicated: { major: string } | null;
-}
 
 export interface Database {
   oid: string;
@@ -81,53 +70,6 @@ SELECT json_build_object(
   'outdated', json_build_object('total', (SELECT count(*) FROM outdated), 'names', ARRAY(SELECT name FROM outdated ORDER BY 1 LIMIT 5)),
   'usesIcu', EXISTS (SELECT FROM used WHERE collprovider = 'i'))`;
 
-/** DROP DATABASE and CREATE DATABASE wait 5 s for other sessions, so ours must end sooner. */
-const sessionOptions = [
-  "statement_timeout=2s",
-  "lock_timeout=200ms",
-  "search_path=pg_catalog",
-  // A database's owner can set a role for it.
-  "role=none",
-  "standard_conforming_strings=on",
-  "default_transaction_isolation=read\\ committed",
-  "jit=off",
-  "log_statement=none",
-  "log_min_duration_statement=-1",
-  "pg_stat_statements.track=none",
-];
-
-export type Server = Pick<Layout, "programs" | "port" | "socketDirectory">;
-
-/** The arguments of `env` that start psql. */
-export function psqlCommand(server: Server, database: string, options: readonly string[] = []): string[] {
-  return [
-    // Unlike -d, this is never read as a connection string.
-    `PGDATABASE=${database}`,
-    "PGAPPNAME=bulkhead-agent",
-    `PGOPTIONS=${[...sessionOptions, ...options].map((option) => `-c ${option}`).join(" ")}`,
-    `${server.programs}/psql`,
-    "-XqAtw",
-    "-h",
-    server.socketDirectory,
-    "-p",
-    `${server.port}`,
-    "-U",
-    "postgres",
-  ];
-}
-
-/** `sql` must return one JSON value. Null if it fails. */
-export async function query<Row>(
-  run: Execute,
-  layout: Layout,
-  [database, sql]: [string, string],
-): Promise<Row | null> {
-  const { code, stdout } = await run("env", [...psqlCommand(layout, database), "-c", sql], {
-    timeoutMs: 4000,
-  });
-  return code === 0 ? (JSON.parse(stdout) as Row) : null;
-}
-
 export interface Catalog extends CatalogNeeds {
   /** The indexes that were built with another collation version. */
   outdated: { total: number; names: string[] };
@@ -138,5 +80,5 @@ export function queryCatalog(
   layout: Layout,
   { name, collationVersion }: Database,
 ): Promise<Catalog | null> {
-  return query(run, layout, [name, catalogQuery(Boolean(collationVersion))]);
+  return queryOrNull(run, layout, [name, catalogQuery(Boolean(collationVersion))]);
 }

@@ -3,8 +3,7 @@
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { shellWord } from "@bulkhead/core/fleet";
 import type { PostgresFacts } from "@bulkhead/core/mscs";
-import type { ServerFile } from "../server/access.ts";
-import { shortDigest } from "./config-files.ts";
+import { type ServerFile, shortDigest } from "./config-files.ts";
 
 type TlsFacts = Pick<PostgresFacts, "certificate" | "clientAuthorities" | "faults">;
 

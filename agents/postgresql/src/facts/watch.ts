@@ -10,12 +10,11 @@ import {
 } from "@bulkhead/core/mscs";
 import { type Execute, execute, type ModuleContext, NextRead } from "@bulkhead/runtime";
 import { RestWatcher } from "../rest/rest-watcher.ts";
-import { hiddenBySandbox, shell } from "../server/access.ts";
-import { layoutOf } from "../server/layout.ts";
+import { hiddenBySandbox, isHiddenBySandbox, shell } from "../server/access.ts";
+import { type Layout, layoutOf } from "../server/layout.ts";
 import { Collector } from "./collector.ts";
 import { attributeExchange } from "./needs.ts";
 import { PathWatch } from "./path-watch.ts";
-import type { Layout } from "./queries.ts";
 
 const periodMs = 3000;
 /** A single poll can fail because a move kills whatever reads the shared disk. */
@@ -127,10 +126,9 @@ export function createPostgresWatch(
 }
 
 async function hiddenPath(run: Execute, { data, programs }: Layout): Promise<string | undefined> {
-  const hidden = hiddenBySandbox();
-  if (hidden.length === 0) return undefined;
+  if (hiddenBySandbox().length === 0) return undefined;
   const targets = await shell(run, 'readlink -m -- "$@"', [data, programs]);
-  return targets.split("\n").find((path) => hidden.some((directory) => path.startsWith(`${directory}/`)));
+  return targets.split("\n").find(isHiddenBySandbox);
 }
 
 function mountsOf({ groups }: MscsPolicy): string[] {

@@ -1,13 +1,20 @@
 /** Compares this node with its source before a cutover. The copy shows every role and database, also once the source has stopped. */
 
-import { adminFindings, type Comparison, compareWithSource } from "@bulkhead/core/mscs";
+import { adminFindings, assignmentsIn, type Comparison, compareWithSource } from "@bulkhead/core/mscs";
 import { waitUntil } from "@bulkhead/runtime";
-import type { Layout } from "../facts/queries.ts";
 import { asPostgres, shell } from "../server/access.ts";
-import { type Machine, runnerFor, runningLayout, type Target } from "../server/database.ts";
-import { errorOf, literal, queryLocally, runLocally } from "../server/sql.ts";
-import { readInstallation, type Software, softwareSql } from "./installation.ts";
-import { assignmentsIn, type SettingRow, settingsSql, withAssignments } from "./server-settings.ts";
+import { type PairDatabase, requireSource, runningLayout } from "../server/database.ts";
+import type { Layout } from "../server/layout.ts";
+import { type Machine, runnerFor } from "../server/machine.ts";
+import { literal, queryLocally, runLocally } from "../server/psql.ts";
+import {
+  type SettingRow,
+  type Software,
+  settingsSql,
+  softwareSql,
+  withAssignments,
+} from "../server/settings.ts";
+import { readInstallation } from "./installation.ts";
 import { type AskDatabase, readSourceData } from "./source-data.ts";
 import type { SourceWatch } from "./source-watch.ts";
 
@@ -15,12 +22,11 @@ const replayLimitMs = 15_000;
 
 export async function checkOwnCopy(
   machine: Machine,
-  target: Target,
+  target: PairDatabase,
   watch: SourceWatch,
 ): Promise<Comparison> {
   const { node, run } = machine;
-  const { follow: source } = target.resource;
-  if (!source) throw new Error(`${target.group.name} follows no source.`);
+  const source = requireSource(target);
   const layout = await runningLayout(machine, target);
   const report = await watch.read(target);
   if (report === null) throw new Error(`${node} has not read the source's settings and slots.`);
@@ -35,7 +41,7 @@ export async function checkOwnCopy(
   const [{ data }, own, settings, files] = await Promise.all([
     readSourceData(ask, { sorts: false }),
     queryLocally<{ software: Software; hbaFile: string }>(run, layout, ownSql),
-    readOwnSettings(machine, layout),
+    queryLocally<SettingRow[]>(run, layout, { sql: settingsSql, hasServerSettings: true }),
     readCopiedSettings(machine, layout),
   ]);
   const unread = data.databases.find(({ catalog }) => catalog === null);
@@ -63,12 +69,6 @@ async function awaitReplay({ node, clock, run }: Machine, layout: Layout, positi
   const isReplayed = (): Promise<boolean> => queryLocally<boolean>(run, layout, sql);
   if (!(await waitUntil({ clock, isStopped: () => false }, replayLimitMs, isReplayed)))
     throw new Error(`${node} is still replaying the source's WAL.`);
-}
-
-async function readOwnSettings({ run }: Machine, layout: Layout): Promise<SettingRow[]> {
-  const result = await runLocally(run, layout, { sql: settingsSql, hasServerSettings: true });
-  if (result.code !== 0) throw new Error(`Cannot query PostgreSQL: ${errorOf(result)}`);
-  return JSON.parse(result.stdout) as SettingRow[];
 }
 
 /** The resource agent has renamed the files that came with the source's data directory. */

@@ -1,33 +1,10 @@
 /** Reads what this node's PostgreSQL offers of the things that a source uses. */
-import { networkInterfaces } from "node:os";
+
 import { collationsOf, type Installation, type SourceData } from "@bulkhead/core/mscs";
 import { asPostgres, shell } from "../server/access.ts";
-import { type Machine, runnerFor } from "../server/database.ts";
-import { type SettingRow, settingsIn } from "./server-settings.ts";
+import { type Machine, ownAddresses, runnerFor } from "../server/machine.ts";
+import { type SettingRow, type Software, settingsIn } from "../server/settings.ts";
 import { otherOrders, type SortOrder } from "./sort-orders.ts";
-
-export const icuSql =
-  "(SELECT pg_collation_actual_version(oid) FROM pg_collation WHERE collname = 'und-x-icu' LIMIT 1)";
-
-export interface Software {
-  /** The version of ICU's root collation. Null without ICU. */
-  icu: string | null;
-  libraryDirectory: string;
-  shareDirectory: string;
-  libraryPath: string;
-  libraries: string[];
-  extensions: { name: string; version: string }[];
-}
-
-// A script's name has the version that it installs, or the two between which it updates.
-export const softwareSql = `(SELECT jsonb_build_object('icu', ${icuSql}, 'libraryDirectory', lib, 'shareDirectory', share,
-    'libraryPath', current_setting('dynamic_library_path'),
-    'libraries', ARRAY(SELECT left(file, -3) FROM pg_ls_dir(lib) file WHERE file LIKE '%.so'),
-    'extensions', ARRAY(SELECT jsonb_build_object('name', name, 'version', default_version) FROM pg_available_extensions
-      UNION SELECT jsonb_build_object('name', parts[1], 'version', version)
-        FROM pg_ls_dir(share || '/extension') file, string_to_array(left(file, -4), '--') parts, unnest(parts[2:]) version
-        WHERE file LIKE '%.sql'))
-  FROM (SELECT setting AS lib FROM pg_config WHERE name = 'PKGLIBDIR') l, (SELECT setting AS share FROM pg_config WHERE name = 'SHAREDIR') s)`;
 
 interface Reading {
   software: Software;
@@ -58,9 +35,7 @@ export async function readInstallation(machine: Machine, reading: Reading): Prom
     missingLocales,
     otherOrders: await otherOrders(run, comparable),
     hbaLines,
-    networks: Object.values(networkInterfaces()).flatMap((rows = []) =>
-      rows.flatMap(({ cidr }) => cidr ?? []),
-    ),
+    networks: ownAddresses(),
   };
 }
 

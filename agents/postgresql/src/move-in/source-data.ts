@@ -2,7 +2,7 @@
 
 import type { Collation, DatabaseCatalog, SourceData, SourceDatabase } from "@bulkhead/core/mscs";
 import type { Execution } from "@bulkhead/runtime";
-import { errorOf } from "../server/sql.ts";
+import { errorOf } from "../server/psql.ts";
 import { type SortOrder, sortOrdersSql } from "./sort-orders.ts";
 
 export type AskDatabase = (database: string, sql: string) => Promise<Execution>;

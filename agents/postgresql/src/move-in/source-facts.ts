@@ -1,12 +1,14 @@
 /** Finds out whether a follower's source has stopped, and whether this node has all its WAL. Writes wait for the answer. */
+
 import { lookup } from "node:dns/promises";
-import type { Source, SourceFacts } from "@bulkhead/core/mscs";
+import { lsnOf, positionOf, type Source, type SourceFacts } from "@bulkhead/core/mscs";
 import { checkTcp } from "@bulkhead/net/checks";
-import { sourceConnection } from "../declared/files.ts";
-import type { Layout } from "../facts/queries.ts";
 import { asPostgres } from "../server/access.ts";
-import { type Machine, runnerFor, runningLayout, type Target } from "../server/database.ts";
-import { queryLocally, runRemotely } from "../server/sql.ts";
+import { type PairDatabase, requireSource, runningLayout } from "../server/database.ts";
+import type { Layout } from "../server/layout.ts";
+import { type Machine, runnerFor } from "../server/machine.ts";
+import { queryLocally } from "../server/psql.ts";
+import { sourceAsker } from "./source-server.ts";
 
 type HostState = SourceFacts["hosts"][number]["state"];
 
@@ -33,9 +35,8 @@ FROM CAST(greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0' 
   pg_size_bytes(current_setting('wal_segment_size')) size`;
 
 /** The target's secrets must be resolved. */
-export async function readSourceFacts(machine: Machine, target: Target): Promise<SourceFacts> {
-  const { follow } = target.resource;
-  if (!follow) throw new Error(`${target.group.name} follows no source.`);
+export async function readSourceFacts(machine: Machine, target: PairDatabase): Promise<SourceFacts> {
+  const follow = requireSource(target);
   const layout = await runningLayout(machine, target);
   const hosts = await Promise.all(
     follow.hosts.map(async (host) => ({
@@ -52,17 +53,16 @@ export async function readSourceFacts(machine: Machine, target: Target): Promise
 
 /** `source` has one host. It counts as refused only if every address of that host refuses. */
 async function stateOf(machine: Machine, { programs }: Layout, source: Source): Promise<HostState> {
-  const { hosts, port, password, tlsCaFile } = source;
+  const { hosts, port } = source;
   const addresses = await addressesOf(machine, hosts.join());
   const outcomes = await Promise.all(addresses.map((address) => checkTcp({ address, port, timeoutMs })));
   if (!outcomes.some(({ ok }) => ok))
     return outcomes.length > 0 && outcomes.every(({ refused }) => refused) ? "refused" : "silent";
-  const login = { programs, connection: sourceConnection(source), password };
-  const { stdout } = await runRemotely(
-    runnerFor(machine, tlsCaFile ?? ""),
-    login,
-    "SELECT pg_catalog.pg_is_in_recovery()",
-  );
+  const { stdout } = await sourceAsker(
+    machine,
+    programs,
+    source,
+  )({}, "SELECT pg_catalog.pg_is_in_recovery()");
   return stdout === "f\n" ? "writable" : "listening";
 }
 
@@ -78,9 +78,6 @@ function addressesOf({ clock }: Machine, host: string): Promise<string[]> {
   });
 }
 
-const lsnText = (position: number): string =>
-  `${Math.floor(position / 2 ** 32).toString(16)}/${(position % 2 ** 32).toString(16)}`;
-
 async function endsWithShutdown(machine: Machine, { programs, data }: Layout, wal: Wal): Promise<boolean> {
   const { position, segmentBytes, segments } = wal;
   const last = segments.at(-1);
@@ -93,7 +90,7 @@ async function endsWithShutdown(machine: Machine, { programs, data }: Layout, wa
   if (tailStart < segmentStart && previous !== undefined)
     attempts.push({ start: tailStart, files: [previous, last] });
   for (const { start, files } of attempts) {
-    const args = ["-p", `${data}/pg_wal`, "-s", lsnText(start), "-n", "100", ...files];
+    const args = ["-p", `${data}/pg_wal`, "-s", lsnOf(start), "-n", "100", ...files];
     const { code, stdout, stderr } = await asPostgres(runnerFor(machine, data))(
       `${programs}/pg_waldump`,
       args,
@@ -110,10 +107,10 @@ async function endsWithShutdown(machine: Machine, { programs, data }: Layout, wa
 /** A part of another record behind the checkpoint shows that the source has run again. */
 function isFinalShutdown(record: string, position: number): boolean {
   const form =
-    /^rmgr: XLOG +len \(rec\/tot\): +\d+\/ *(\d+),.* lsn: (\w+)\/(\w+), prev \S+ desc: CHECKPOINT_SHUTDOWN /;
-  const [, length, high = "", low = ""] = form.exec(record) ?? [];
-  if (length === undefined) return false;
-  const start = Number.parseInt(high, 16) * 2 ** 32 + Number.parseInt(low, 16);
+    /^rmgr: XLOG +len \(rec\/tot\): +\d+\/ *(\d+),.* lsn: (\w+\/\w+), prev \S+ desc: CHECKPOINT_SHUTDOWN /;
+  const [, length, lsn] = form.exec(record) ?? [];
+  if (lsn === undefined) return false;
+  const start = positionOf(lsn);
   const end = start + Math.ceil(Number(length) / 8) * 8;
   const crossesPage = (start % 8192) + (end - start) >= 8192;
   return position <= end + (crossesPage ? pageHeaderBytesMax : 0);

@@ -1,12 +1,18 @@
 /** Reads what only the running source knows, from each of its servers. */
 
-import type { Source, SourceData, SourceServer, SourceSession } from "@bulkhead/core/mscs";
+import {
+  type Source,
+  type SourceAnswer,
+  type SourceHost,
+  type SourceServer,
+  type SourceSession,
+  sqlIdentifier,
+} from "@bulkhead/core/mscs";
 import type { Execution } from "@bulkhead/runtime";
 import { sourceConnection } from "../declared/files.ts";
-import { type Machine, runnerFor } from "../server/database.ts";
-import { type Connection, errorOf, identifier, runRemotely } from "../server/sql.ts";
-import { icuSql } from "./installation.ts";
-import { type SettingRow, settingsIn, settingsSql, withAssignments } from "./server-settings.ts";
+import { type Machine, runnerFor } from "../server/machine.ts";
+import { type Connection, errorOf, runRemotely } from "../server/psql.ts";
+import { icuSql, type SettingRow, settingsIn, settingsSql, withAssignments } from "../server/settings.ts";
 import { adminSql } from "./source-data.ts";
 
 /** Runs SQL on the source. `connection` overrides the declared one. */
@@ -14,23 +20,11 @@ export type AskSource = (connection: Connection, sql: string) => Promise<Executi
 
 /** `source` has its password resolved. */
 export function sourceAsker(machine: Machine, programs: string, source: Source): AskSource {
-  const run = runnerFor(machine, source.tlsCaFile ?? "");
+  const run = runnerFor(machine, source.tlsCaFile);
   return (connection, sql) => {
     const login = { programs, password: source.password };
     return runRemotely(run, { ...login, connection: { ...sourceConnection(source), ...connection } }, sql);
   };
-}
-
-export interface SourceHost extends Pick<SourceData, "admin"> {
-  major: number;
-  isPrimary: boolean;
-  mayReplicate: boolean;
-  maxSenders: number;
-  freeSenders: number;
-  tablespaces: string[];
-  /** The slot that it uses as a standby. */
-  ownSlot: string;
-  server: SourceServer;
 }
 
 type Row = Omit<SourceHost, "server"> &
@@ -67,10 +61,8 @@ SELECT jsonb_build_object('major', current_setting('server_version_num')::int / 
 SELECT coalesce(jsonb_agg(jsonb_build_array(name, setting) ORDER BY seqno), '[]') FROM pg_show_all_file_settings() WHERE name LIKE '%.%';
 \\endif`;
 
-export type HostAnswer = { host: string } & ({ facts: SourceHost } | { facts: null; error: string });
-
 /** The primary's slots are without those of the listed standbys, which end with the source. */
-export async function readSourceHosts(ask: AskSource, hosts: readonly string[]): Promise<HostAnswer[]> {
+export async function readSourceHosts(ask: AskSource, hosts: readonly string[]): Promise<SourceAnswer[]> {
   const answers = await Promise.all(hosts.map((host) => readHost(ask, host)));
   const standbySlots = answers.flatMap(({ facts }) => (facts && !facts.isPrimary ? facts.ownSlot : []));
   for (const { facts } of answers)
@@ -78,7 +70,7 @@ export async function readSourceHosts(ask: AskSource, hosts: readonly string[]):
   return answers;
 }
 
-async function readHost(ask: AskSource, host: string): Promise<HostAnswer> {
+async function readHost(ask: AskSource, host: string): Promise<SourceAnswer> {
   const result = await ask({ host }, hostSql);
   const [first, second, files] = result.stdout.split("\n");
   if (result.code !== 0 || !first || !second) return { host, facts: null, error: errorOf(result) };
@@ -87,7 +79,7 @@ async function readHost(ask: AskSource, host: string): Promise<HostAnswer> {
   const masked = listed.filter(({ origin }) => ["database", "user", "database user"].includes(origin));
   if (masked.length > 0 && facts.isPrimary && facts.mayReplicate) {
     // A physical replication connection has neither its role's nor a database's settings.
-    const statements = masked.map(({ name }) => `SHOW ${identifier(name)};`).join("\n");
+    const statements = masked.map(({ name }) => `SHOW ${sqlIdentifier(name)};`).join("\n");
     const shown = await ask({ host, replication: "true" }, statements);
     if (shown.code !== 0) return { host, facts: null, error: errorOf(shown) };
     const values = shown.stdout.split("\n");

@@ -2,10 +2,12 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
+import type { SourceHost } from "@bulkhead/core/mscs";
 import { reportedAttribute, withFleetNames } from "@bulkhead/pacemaker";
 import { createSerialQueue, readTextOrEmpty, writeIfChanged } from "@bulkhead/runtime";
-import { type Machine, runningLayout, type Target } from "../server/database.ts";
-import { readSourceHosts, type SourceHost, sourceAsker } from "./source-server.ts";
+import { type PairDatabase, runningLayout } from "../server/database.ts";
+import type { Machine } from "../server/machine.ts";
+import { readSourceHosts, sourceAsker } from "./source-server.ts";
 
 export type SourceReport = Pick<SourceHost, "admin" | "server">;
 
@@ -17,7 +19,7 @@ const staleAfterMs = 600_000;
 
 interface Watched {
   /** With its secrets resolved. */
-  target: Target;
+  target: PairDatabase;
   /** Undefined until the stored one has been read. */
   report?: SourceReport | null;
   /** Since when the source has sent WAL without answering. */
@@ -35,7 +37,7 @@ export class SourceWatch {
   }
 
   /** The targets' secrets must be resolved. */
-  async watch(targets: readonly Target[]): Promise<void> {
+  async watch(targets: readonly PairDatabase[]): Promise<void> {
     for (const [id, watched] of this.#watched) {
       if (targets.some((target) => target.id === id && target.resource.follow)) continue;
       watched.cancel();
@@ -50,7 +52,7 @@ export class SourceWatch {
   }
 
   /** The source's answer now, or else its last one. Null if there is none. */
-  async read({ id }: Target): Promise<SourceReport | null> {
+  async read({ id }: PairDatabase): Promise<SourceReport | null> {
     const watched = this.#watched.get(id);
     if (!watched) return null;
     this.#schedule(watched, followingMs);
@@ -110,7 +112,7 @@ export class SourceWatch {
     return this.#watched.get(watched.target.id) === watched;
   }
 
-  #pathOf({ id }: Target): string {
-    return join(this.#machine.directory, id, "source.json");
+  #pathOf({ id }: PairDatabase): string {
+    return join(this.#machine.paths.config, id, "source.json");
   }
 }

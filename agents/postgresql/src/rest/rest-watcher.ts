@@ -1,6 +1,16 @@
 /**
- * Observes a replicated server in place of its resource agent, while that has nothing to do (docs/internals/decisions/0025). It
- * decides nothing: it confirms what ocf/replicated/rest.sh expects, and without a confirmation the next check is a full one.
+ * Observes a replicated server in place of its resource agent, while that has nothing to do (docs/internals/decisions/0025).
+ *
+ * Pacemaker runs the resource agent about once a second, and a full check starts many programs. So a full check that finds everything
+ * settled begins a rest, and the two sides then talk through three files:
+ *
+ * 1. The resource agent (ocf/replicated/rest.sh) writes `expected`: the server, its witness, and a statement that must stay true.
+ * 2. Each check writes `checked`: its time, and the interval until the next one.
+ * 3. Just before that next check, the watcher runs the statement in an open session, asks the witness and measures the disk. If all is as
+ *    expected, it writes `unchanged-ID` with the time and the content of `checked`.
+ *
+ * The watcher decides nothing. A confirmation counts only for half a second and only for the check that it quotes, and without one the
+ * check is a full one. So a watcher that is late or dead only costs CPU time.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { statfs } from "node:fs/promises";
@@ -8,7 +18,7 @@ import { uptime } from "node:os";
 import { termKeysFile, termPort } from "@bulkhead/core/fleet";
 import { askTlsLine } from "@bulkhead/net/tls-line-client";
 import type { Clock } from "@bulkhead/runtime";
-import type { Server } from "../facts/queries.ts";
+import type { LocalServer } from "../server/psql.ts";
 import { Session } from "./session.ts";
 
 /** It observes this long before a check is due. */
@@ -39,7 +49,7 @@ interface Options {
 }
 
 interface Expectation {
-  server: Server & { major: number };
+  server: LocalServer & { major: number };
   data: string;
   minFreeMb: number;
   /** `ADDRESS RESOURCE TERM NODE`, or empty without a witness. */

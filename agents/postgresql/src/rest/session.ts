@@ -1,7 +1,7 @@
 /** One psql that stays logged in to the local server while it is in use. The agent's own process cannot log in as postgres. */
 import { type Clock, type Dialog, startDialog } from "@bulkhead/runtime";
-import { psqlCommand, type Server } from "../facts/queries.ts";
 import { becomePostgres } from "../server/access.ts";
+import { type LocalServer, psqlCommand } from "../server/psql.ts";
 
 /** It ends if it has not answered for this long, whether or not it was asked. DROP DATABASE waits 5 s for other sessions. */
 const silenceMs = 3_000;
@@ -18,12 +18,12 @@ export class Session {
   }
 
   /** Logs in, in place of the current login if there is one. */
-  logIn(server: Server & { major: number }): void {
+  logIn(server: LocalServer & { major: number }): void {
     this.#prepared = [];
     if (this.#psql !== null) return void this.#psql.stdin.write("\\connect\n");
     // The server then ends the session of an agent that is frozen.
     const options = server.major >= 14 ? [`idle_session_timeout=${silenceMs + 1_000}`] : [];
-    const args = [...becomePostgres, ...psqlCommand(server, "postgres", options), "--set=ON_ERROR_STOP=1"];
+    const args = [...becomePostgres, ...psqlCommand(server, "postgres", options)];
     const psql = startDialog("setpriv", args);
     this.#psql = psql;
     const close = (): void => void (this.#psql === psql && this.close());

@@ -1,9 +1,10 @@
 /** Restores a backup into a directory of its own, and runs a private server there that replays the archive. */
+
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { historyName, type StoredBackup, type Timeline } from "@bulkhead/core/mscs";
+import { historyName, type StoredBackup, settingLines, type Timeline } from "@bulkhead/core/mscs";
 import { type Execution, executeOk, shellWords } from "@bulkhead/runtime";
 import {
   asOwner,
@@ -17,8 +18,9 @@ import {
   writeAsOwner,
 } from "../backups/programs.ts";
 import { asPostgres } from "../server/access.ts";
+import { runLocally } from "../server/psql.ts";
 
-export interface Copy extends Stanza {
+export interface ReplayCopy extends Stanza {
   /** Belongs to postgres, and has everything that is written. */
   directory: string;
   programs: string;
@@ -32,17 +34,18 @@ export type Settings = Record<string, string>;
 /** Runs a psql script in a database, and resolves with its rows. */
 export type Query = (database: string, script: string) => Promise<string>;
 
-export const dataOf = ({ directory }: Pick<Copy, "directory">): string => join(directory, "data");
+export const dataOf = ({ directory }: Pick<ReplayCopy, "directory">): string => join(directory, "data");
 
 /** The admin's ALTER SYSTEM settings, which would override those of the private server. */
-export const savedOverridesOf = ({ directory }: Copy): string => join(directory, "postgresql.auto.conf");
+export const savedOverridesOf = ({ directory }: ReplayCopy): string =>
+  join(directory, "postgresql.auto.conf");
 
-function privateOptions(copy: Copy): string[] {
+function privateOptions(copy: ReplayCopy): string[] {
   return [...pgBackRestOptions(copy), `--lock-path=${copy.directory}/lock`];
 }
 
 /** pgBackRest verifies the checksum of every file. */
-export async function restoreFiles(copy: Copy, backup: StoredBackup): Promise<void> {
+export async function restoreFiles(copy: ReplayCopy, backup: StoredBackup): Promise<void> {
   const { run, directory } = copy;
   const data = dataOf(copy);
   await emptyDirectory(run, directory);
@@ -69,17 +72,17 @@ export async function restoreFiles(copy: Copy, backup: StoredBackup): Promise<vo
   await asOwner(run, ["sh", "-c", `umask 077; ${script}`, "sh", data, savedOverridesOf(copy)]);
 }
 
-export const controlOf = (copy: Copy): ReturnType<typeof readControl> =>
+export const controlOf = (copy: ReplayCopy): ReturnType<typeof readControl> =>
   readControl(copy.run, copy.programs, dataOf(copy));
 
-export const walOf = (copy: Copy, name: string): string => join(dataOf(copy), "pg_wal", name);
+export const walOf = (copy: ReplayCopy, name: string): string => join(dataOf(copy), "pg_wal", name);
 
 /** PostgreSQL uses it if the archive lacks that history, as it does if the timeline began before archiving did. */
-export function provideHistory(copy: Copy, { id, history }: Timeline): Promise<void> {
+export function provideHistory(copy: ReplayCopy, { id, history }: Timeline): Promise<void> {
   return writeAsOwner(copy.run, walOf(copy, historyName(id)), history);
 }
 
-export function fetchCommand(copy: Copy): [string, ...string[]] {
+export function fetchCommand(copy: ReplayCopy): [string, ...string[]] {
   return ["pgbackrest", ...privateOptions(copy), `--pg1-path=${dataOf(copy)}`, "archive-get"];
 }
 
@@ -95,7 +98,7 @@ const recordedSettings = {
   max_locks_per_transaction: "max_locks_per_xact",
 };
 
-async function configure(copy: Copy, sockets: string, own: Settings): Promise<string> {
+async function configure(copy: ReplayCopy, sockets: string, own: Settings): Promise<string> {
   const control = await controlOf(copy);
   const fetch = shellWords(fetchCommand(copy));
   const twoSegmentsMb = (2 * Number(control("Bytes per WAL segment"))) / 2 ** 20;
@@ -122,18 +125,15 @@ async function configure(copy: Copy, sockets: string, own: Settings): Promise<st
     restore_command: `${fetch.replaceAll("%", "%%")} %f "%p" || exit $(($? == 1 ? 1 : 200))`,
     ...own,
   };
-  const lines = Object.entries(settings).map(
-    ([name, value]) => `${name} = '${value.replaceAll(/['\\]/g, "$&$&")}'\n`,
-  );
   const file = join(copy.directory, "postgresql.conf");
   await writeAsOwner(copy.run, join(copy.directory, "pg_hba.conf"), "local all postgres trust\n");
-  await writeAsOwner(copy.run, file, lines.join(""));
+  await writeAsOwner(copy.run, file, settingLines(Object.entries(settings)));
   return file;
 }
 
-const logOf = ({ directory }: Copy): string => join(directory, "server.log");
+const logOf = ({ directory }: ReplayCopy): string => join(directory, "server.log");
 
-async function failureOf(copy: Copy): Promise<Error> {
+async function failureOf(copy: ReplayCopy): Promise<Error> {
   const script = `grep -E '^(FATAL|PANIC|ERROR):|last completed transaction' "$1" | grep -v 'the database system is' | head -n 3`;
   const lines = await asOwner(copy.run, ["sh", "-c", script, "sh", logOf(copy)]);
   const log = lines.replaceAll(/\s+/g, " ").trim().slice(0, 1_000);
@@ -142,7 +142,7 @@ async function failureOf(copy: Copy): Promise<Error> {
 
 /** The sockets have their own directory, because their path may have only about 100 characters. */
 async function withServer<Result>(
-  copy: Copy,
+  copy: ReplayCopy,
   settings: Settings,
   use: (exit: Promise<Execution>, sockets: string) => Promise<Result>,
 ): Promise<Result> {
@@ -173,7 +173,7 @@ async function withServer<Result>(
 export const roomForPrepared: Settings = { max_prepared_transactions: "2000" };
 
 /** Replays to the target and stops there, still in recovery. Rejects if the archive doesn't reach the target. */
-export function replayTo(copy: Copy, target: Settings): Promise<void> {
+export function replayTo(copy: ReplayCopy, target: Settings): Promise<void> {
   return withServer(
     copy,
     { ...roomForPrepared, ...target, recovery_target_action: "shutdown" },
@@ -185,7 +185,7 @@ export function replayTo(copy: Copy, target: Settings): Promise<void> {
 
 /** Ends the recovery on a new timeline, calls `use`, and shuts the server down cleanly. */
 export function promoteAt<Result>(
-  copy: Copy,
+  copy: ReplayCopy,
   settings: Settings,
   use: (query: Query) => Promise<Result>,
 ): Promise<Result> {
@@ -199,18 +199,11 @@ export function promoteAt<Result>(
         if (server.hasExited) throw await failureOf(copy);
         await sleep(100);
       }
-      return await use(async (database, stdin) => {
-        const psql = [`${programs}/psql`, "-XqAtw", "--set=ON_ERROR_STOP=1", ...address];
-        const environment = [
-          `PGDATABASE=${database}`,
-          `PGOPTIONS=${sessionOptions.map((option) => `-c ${option}`).join(" ")} ${withoutTimeouts(copy.major)}`,
-          "PGCLIENTENCODING=UTF8",
-        ];
-        return outputOf(
-          "psql",
-          await asPostgres(run)("env", [...environment, ...psql], { ...untimed, stdin }),
-        ).trim();
-      });
+      const options = [...sessionOptions, ...withoutTimeouts(copy.major)];
+      const local = { programs, port: 5432, socketDirectory: sockets };
+      return await use(async (database, sql) =>
+        outputOf("psql", await runLocally(run, local, { ...untimed, sql, database, options })).trim(),
+      );
     } finally {
       await asPostgres(run)(`${programs}/pg_ctl`, ["-D", dataOf(copy), "-m", "fast", "-W", "stop"]);
       await exited;
@@ -220,10 +213,8 @@ export function promoteAt<Result>(
 
 /** They override what the admin has set for a database or a role. As a replica, the session fires no event triggers. */
 const sessionOptions = [
-  "search_path=pg_catalog",
   "default_transaction_read_only=off",
   "session_replication_role=replica",
   "session_preload_libraries=",
   "local_preload_libraries=",
-  "role=none",
 ];

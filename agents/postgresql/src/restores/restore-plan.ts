@@ -1,4 +1,5 @@
 /** Decides whether and from which backup a node can restore a time, and what that restore would have. It changes no data. */
+import assert from "node:assert/strict";
 import { readdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { type Repository as Place, render } from "@bulkhead/core/fleet";
@@ -7,20 +8,18 @@ import {
   type DatabaseAnswer,
   expectedBytes,
   findEnd,
-  lsnOf,
+  pgBackRestOptionsFor,
   type RestoreChoice,
-  type RestoreEnd,
   type RestoreRequest,
   type StoredBackup,
-  targetOf,
-  timelineOf,
 } from "@bulkhead/core/mscs";
-import type { Host, Installation } from "../backups/context.ts";
+import type { BackupContext } from "../backups/context.ts";
 import { writeMark } from "../backups/mark.ts";
-import { askPgBackRest, asOwner, exists, readControl, type Stanza } from "../backups/programs.ts";
+import { askPgBackRest, exists, readControl, type Stanza } from "../backups/programs.ts";
 import { type ArchiveCache, Repository } from "../backups/repository.ts";
 import { checkRoom, sizeOfData } from "../backups/room.ts";
-import { psqlCommand } from "../facts/queries.ts";
+import type { Installation } from "../server/layout.ts";
+import { queryLocally } from "../server/psql.ts";
 import { stagingOf } from "./staging.ts";
 
 /** The WAL can continue for hours without a commit, and an admin is waiting for the plan. */
@@ -35,8 +34,9 @@ export async function choose(
   const archives = await repository.archives(request.major, { needsNewest: request.at === null });
   const choice = await repository.read(chooseRestore(archives, request));
   if (!("objection" in choice)) return choice;
-  if (choice.isAfterEnd && (await archiveMore?.(archives.at(-1)?.systemId ?? "")))
-    return choose(repository, request);
+  const newest = archives.at(-1);
+  assert(newest, "A repository without an archive of this version is rejected.");
+  if (choice.isAfterEnd && (await archiveMore?.(newest.systemId))) return choose(repository, request);
   throw new Error(render(choice.objection));
 }
 
@@ -56,13 +56,6 @@ export const tablespacesError = (): Error =>
     "The database has tablespaces, which Bulkhead cannot set aside. Restore it with pgBackRest: see docs/guides/pgbackrest.md.",
   );
 
-function copyOptions(choice: RestoreChoice, end: RestoreEnd, backup: StoredBackup): string {
-  const { position } = targetOf(choice, end, backup);
-  const { id } = choice.era.timeline;
-  const target = position === null ? "--type=immediate" : `--type=lsn --target=${lsnOf(position)}`;
-  return `--set=${backup.label} ${target} --target-timeline=${id === timelineOf(backup.lastSegment) ? "current" : id}`;
-}
-
 const dependentsSql = `SELECT json_build_object(
   'slots', ARRAY(SELECT slot_name FROM pg_replication_slots WHERE NOT temporary AND slot_name <> 'bulkhead' ORDER BY 1 LIMIT 100),
   'subscriptions', ARRAY(SELECT json_build_object('name', subname, 'database', datname)
@@ -71,7 +64,7 @@ const dependentsSql = `SELECT json_build_object(
 type Plan = DatabaseAnswer<"planRestore">;
 
 export async function planRestore(
-  host: Host,
+  host: BackupContext,
   { place, installation, cache }: { place: Place; installation: Installation; cache: ArchiveCache },
   { isTrial, ...request }: RestoreRequest & { isTrial: boolean },
 ): Promise<Plan> {
@@ -95,11 +88,13 @@ export async function planRestore(
     if (!signal.aborted) throw error;
     return null;
   });
-  const psql = psqlCommand({ programs, port: place.port, socketDirectory: paths.sockets }, "postgres");
+  const server = { programs, port: place.port, socketDirectory: paths.sockets };
   // A server that is down has nothing to list.
-  const dependents = await asOwner(run, ["env", ...psql, "-c", dependentsSql], {}).catch(
-    () => '{ "slots": [], "subscriptions": [] }',
-  );
+  const dependents = await queryLocally<Pick<Plan, "slots" | "subscriptions">>(
+    run,
+    server,
+    dependentsSql,
+  ).catch(() => ({ slots: [], subscriptions: [] }));
   return {
     backup: backup.label,
     backupAt: backup.finishedAt,
@@ -109,7 +104,7 @@ export async function planRestore(
     dataDir: data,
     // The end of the archive moves on until the service is offline.
     lastCommitAt: request.at !== null && end?.lastCommitAt ? Math.floor(end.lastCommitAt) : null,
-    copyOptions: end && copyOptions(choice, end, backup),
-    ...(JSON.parse(dependents) as Pick<Plan, "slots" | "subscriptions">),
+    copyOptions: end && pgBackRestOptionsFor(choice, end, backup),
+    ...dependents,
   };
 }

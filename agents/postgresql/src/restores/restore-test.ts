@@ -1,45 +1,21 @@
 /** Proves a backup: restores it, replays the archive to the primary's mark, and reads every page. */
+import assert from "node:assert/strict";
 import { join } from "node:path";
-import { errorText } from "@bulkhead/core/fleet";
-import {
-  leadsTo,
-  lineageOf,
-  type Mark,
-  positionOf,
-  type StoredBackup,
-  timelineOf,
-} from "@bulkhead/core/mscs";
-import { positionOfMark } from "../backups/mark.ts";
-import { asOwner, emptyDirectory, type Stanza } from "../backups/programs.ts";
+import { errorText, render } from "@bulkhead/core/fleet";
+import { backupToTest, type Mark, type StoredBackup } from "@bulkhead/core/mscs";
+import { asOwner, emptyDirectory, type Progress, type Stanza } from "../backups/programs.ts";
 import { readStanza } from "../backups/repository.ts";
 import { checkRoom, whileRoom } from "../backups/room.ts";
-import { findServer } from "../backups/software.ts";
 import { asPostgres } from "../server/access.ts";
-import type { Progress } from "../tasks/task-records.ts";
-import { type Copy, promoteAt, provideHistory, type Query, restoreFiles, roomForPrepared } from "./replay.ts";
-
-/** A scheduled backup can finish after the mark was written. */
-function isAfter({ position, lastSegment }: StoredBackup, mark: Mark): boolean {
-  const marked = positionOfMark(mark);
-  if (position === null || marked === null || timelineOf(lastSegment) !== mark.timeline) return false;
-  return positionOf(position) > positionOf(marked);
-}
-
-async function backupToTest(stanza: Stanza, mark: Mark): Promise<StoredBackup> {
-  const { systemId, backups = [] } = (await readStanza(stanza)).at(-1) ?? {};
-  if (systemId !== mark.systemId)
-    throw new Error(
-      `The backups are of another database: their system identifier is ${systemId}, and the primary's is ${mark.systemId}. Restore them, or set a new backup.stanza for this database.`,
-    );
-  if (backups.length === 0) throw new Error("This database has no backup yet. Take one first.");
-  const backup = backups.findLast((one) => !isAfter(one, mark));
-  if (backup === undefined) throw new Error("The first backup finished during the test. Run the test again.");
-  if (!leadsTo(backup, lineageOf({ id: mark.timeline, history: mark.history })))
-    throw new Error(
-      `The latest backup, ${backup.label}, is from a timeline that the database has left, as it does in a restore. Take a new backup.`,
-    );
-  return backup;
-}
+import { findServer } from "../server/programs.ts";
+import {
+  promoteAt,
+  provideHistory,
+  type Query,
+  type ReplayCopy,
+  restoreFiles,
+  roomForPrepared,
+} from "./replay.ts";
 
 export async function testRestore(
   stanza: Stanza & { directory: string },
@@ -48,11 +24,15 @@ export async function testRestore(
 ): Promise<string> {
   const programs = await findServer(stanza.run, mark.major);
   if (programs === null) throw new Error(`PostgreSQL ${mark.major} is not installed on the backup machine.`);
-  const backup = await backupToTest(stanza, mark);
+  const stored = (await readStanza(stanza)).at(-1);
+  assert(stored, "A stanza without a database is rejected.");
+  const choice = backupToTest(stored, mark);
+  if ("refusal" in choice) throw new Error(render(choice.refusal));
+  const { backup } = choice;
   const { run, directory } = stanza;
   await emptyDirectory(run, directory);
   await checkRoom(directory, backup.bytes);
-  const copy: Copy = { ...stanza, programs, major: Number(mark.major) };
+  const copy: ReplayCopy = { ...stanza, programs, major: Number(mark.major) };
   try {
     const pages = await whileRoom(run, directory, (guarded) =>
       checkBackup({ ...copy, run: guarded }, { backup, mark }, report),
@@ -65,7 +45,7 @@ export async function testRestore(
 
 /** Resolves with the number of pages. */
 async function checkBackup(
-  copy: Copy,
+  copy: ReplayCopy,
   { backup, mark }: { backup: StoredBackup; mark: Mark },
   report: Progress,
 ): Promise<number> {
@@ -98,7 +78,7 @@ async function checkBackup(
 }
 
 /** A database refuses connections without its locale. Resolves with the environment in which the server finds all of them. */
-async function provideLocales({ run, directory }: Copy, locales: readonly string[]): Promise<string[]> {
+async function provideLocales({ run, directory }: ReplayCopy, locales: readonly string[]): Promise<string[]> {
   const named = locales.filter((name) => !/^(C|POSIX|C\.utf-?8)$/i.test(name));
   const normalized = (name: string): string => name.toLowerCase().replaceAll("-", "");
   const present = (await asOwner(run, ["locale", "-a"])).split("\n").map(normalized);

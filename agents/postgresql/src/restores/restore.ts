@@ -1,34 +1,56 @@
-/** Stages a restore beside a node's data, and ends its recovery. Both steps can begin again after an interruption. */
+/**
+ * Restores a database beside a node's data, so that the service keeps running for most of a restore and no data is overwritten.
+ *
+ * 1. `prepareRestore` copies a backup into the staging directory, and replays the WAL to the target on a private server. That server
+ *    stops while it is still in recovery, and the file `prepared` records how far it got.
+ * 2. The controller takes the service offline.
+ * 3. `finishRestore` replays what was archived since, if the end of the archive was asked for. It then ends the recovery on a new
+ *    timeline, checks the copy, and writes the file `finished`.
+ * 4. `replaceData` (staging.ts) renames the two directories.
+ *
+ * A step can be killed at any point, and then runs again. Each file is written last, so a copy without it is never trusted. Core chooses
+ * the backup and the last record to replay (docs/internals/decisions/0030).
+ */
+
 import { dirname, join } from "node:path";
-import { errorText } from "@bulkhead/core/fleet";
+import { errorText, formatList, render } from "@bulkhead/core/fleet";
 import {
   findEnd,
   historyName,
   historyWithin,
+  judgeStagedCopy,
   lsnOf,
   positionOf,
   type RecoveryTarget,
   type RestoreChoice,
   type RestoreEnd,
   type RestoreRequest,
+  type StagedCopy,
   type StoredBackup,
   shutdownNote,
+  type TaskState,
   targetOf,
   timelineOf,
 } from "@bulkhead/core/mscs";
-import type { Installation } from "../backups/context.ts";
-import { asOwner, exists, readControl, type Stanza, writeAsOwner } from "../backups/programs.ts";
+import {
+  asOwner,
+  exists,
+  type Progress,
+  readControl,
+  type Stanza,
+  writeAsOwner,
+} from "../backups/programs.ts";
 import { Repository } from "../backups/repository.ts";
 import { checkRoom, sizeOfData, whileRoom } from "../backups/room.ts";
-import type { Progress, TaskResult } from "../tasks/task-records.ts";
-import { requireStopped } from "./replace-data.ts";
+import type { Installation } from "../server/layout.ts";
 import {
-  type Copy,
   controlOf,
   dataOf,
   fetchCommand,
   promoteAt,
   provideHistory,
+  type Query,
+  type ReplayCopy,
   replayTo,
   restoreFiles,
   type Settings,
@@ -36,8 +58,9 @@ import {
   walOf,
 } from "./replay.ts";
 import { choose, hasTablespaces, tablespacesError } from "./restore-plan.ts";
-import { checkStagedCopy } from "./staged-check.ts";
-import { clearStaging, finishedFile, preparedFile, stagingOf } from "./staging.ts";
+import { clearStaging, finishedFile, preparedFile, requireStopped, stagingOf } from "./staging.ts";
+
+export type TaskResult = Omit<TaskState, "state">;
 
 /** Written once the staged copy has reached its target. */
 interface Prepared {
@@ -51,7 +74,7 @@ interface Prepared {
   bytes: number;
 }
 
-const copyOf = (stanza: Stanza, { data, programs, major }: Installation): Copy => ({
+const copyOf = (stanza: Stanza, { data, programs, major }: Installation): ReplayCopy => ({
   ...stanza,
   directory: stagingOf(data),
   programs,
@@ -72,7 +95,7 @@ function resultOf({ end: { lastCommitAt }, bytes }: Prepared, message: string): 
 const borrowScript = `size=$(stat -c %s "$1") && truncate -s "$2" "$1" && truncate -s "$size" "$1" && touch "\${1%/*}/archive_status/\${1##*/}.done"`;
 
 async function replay(
-  copy: Copy,
+  copy: ReplayCopy,
   choice: RestoreChoice,
   from: Pick<Prepared, "end" | "backup">,
 ): Promise<Pick<Prepared, "target" | "lastTimeline">> {
@@ -104,7 +127,7 @@ async function replay(
 
 /** An older backup and more WAL give the same data. */
 async function restoreAnyBackup(
-  copy: Copy,
+  copy: ReplayCopy,
   { data, backups }: { data: string; backups: StoredBackup[] },
   report: Progress,
 ): Promise<StoredBackup> {
@@ -122,7 +145,7 @@ async function restoreAnyBackup(
 }
 
 async function stage(
-  copy: Copy,
+  copy: ReplayCopy,
   { data, major, request }: Installation & { request: RestoreRequest },
   report: Progress,
 ): Promise<Prepared> {
@@ -130,7 +153,7 @@ async function stage(
   const choice = await choose(repository, { ...request, major });
   const end = await repository.read(findEnd(choice));
   const backup = await restoreAnyBackup(copy, { data, backups: choice.backups }, report);
-  const backupXid = (await controlOf(copy))("Latest checkpoint's NextXID").split(":").at(-1) ?? "";
+  const backupXid = (await controlOf(copy))("Latest checkpoint's NextXID").replace(/^.*:/, "");
   await report("Replaying the WAL.");
   const replayed = await replay(copy, choice, { end, backup });
   return { request, backup, backupXid, end, ...replayed, bytes: await sizeOfData(copy.run, dataOf(copy)) };
@@ -162,7 +185,7 @@ export async function prepareRestore(
 }
 
 /** The service has run while the restore was prepared. */
-async function catchUp(copy: Copy, prepared: Prepared): Promise<Prepared> {
+async function catchUp(copy: ReplayCopy, prepared: Prepared): Promise<Prepared> {
   const { backup } = prepared;
   const repository = new Repository(copy);
   const choice = await choose(repository, { at: null, backup: backup.label, major: `${copy.major}` });
@@ -173,7 +196,7 @@ async function catchUp(copy: Copy, prepared: Prepared): Promise<Prepared> {
 
 /** The timeline of the node's own data, and where it was shut down as the primary. Null if that is another database, or none. */
 async function previousEnd(
-  copy: Copy,
+  copy: ReplayCopy,
   data: string,
 ): Promise<{ timeline: number; shutdown: number | null } | null> {
   const [own, staged] = [
@@ -192,8 +215,27 @@ async function previousEnd(
   };
 }
 
+/** DROP DATABASE first marks a database as invalid with a connection limit of -2, and then removes its files. Neither is rolled back. */
+const stagedCopySql = (
+  backupXid: number,
+): string => `SELECT json_build_object('replayed', pg_last_wal_replay_lsn(), 'dropping', ARRAY(
+  SELECT json_build_object('oid', oid::text, 'name', datname, 'hasFiles', size IS NOT NULL)
+  FROM pg_database, pg_stat_file('base/' || oid || '/PG_VERSION', true)
+  WHERE CASE WHEN datconnlimit = -2 THEN xmax = 0 OR age(xmax) <= age('${backupXid}'::xid) ELSE size IS NULL END));`;
+
+/** Resolves with sentences for the admin, each after a space. */
+async function checkStagedCopy(query: Query, prepared: Prepared): Promise<string> {
+  const staged = JSON.parse(await query("postgres", stagedCopySql(Number(prepared.backupXid)))) as StagedCopy;
+  const verdict = judgeStagedCopy(staged, { ...prepared, at: prepared.request.at });
+  if ("refusal" in verdict) throw new Error(render(verdict.refusal));
+  if (verdict.revived.length === 0) return "";
+  const oids = verdict.revived.map(({ oid }) => Number(oid)).join();
+  await query("postgres", `UPDATE pg_database SET datconnlimit = -1 WHERE oid IN (${oids});`);
+  return ` DROP DATABASE had begun for ${formatList(verdict.revived.map(({ name }) => name))}, and is undone. Set any connection limit again.`;
+}
+
 /** Resolves with what the admin must know about the copy. */
-async function promote(copy: Copy, data: string, prepared: Prepared): Promise<string> {
+async function promote(copy: ReplayCopy, data: string, prepared: Prepared): Promise<string> {
   const { run } = copy;
   const { target, lastTimeline } = prepared;
   const previous = await previousEnd(copy, data);
@@ -208,7 +250,7 @@ async function promote(copy: Copy, data: string, prepared: Prepared): Promise<st
     copy,
     { ...settingsOf(target), archive_mode: "on", archive_command: "" },
     async (query) => {
-      const found = await checkStagedCopy(query, { ...prepared, at: prepared.request.at });
+      const found = await checkStagedCopy(query, prepared);
       // The restore point records when the new timeline began.
       await query("postgres", "SELECT pg_create_restore_point('bulkhead-restored'); CHECKPOINT;");
       return found;

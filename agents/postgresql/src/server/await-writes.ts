@@ -5,9 +5,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import type { CommandResult } from "@bulkhead/protocol";
 import { execute } from "@bulkhead/runtime";
-import { query } from "../facts/queries.ts";
-import { asPostgres } from "./access.ts";
 import { layoutsOf } from "./layout.ts";
+import { queryOrNull } from "./psql.ts";
 
 /** One session waits for the promotion, because a process per poll would slow it down. It is short, because its snapshot can delay the replay. */
 const promotion = `(SELECT true FROM generate_series(1, 50) WHERE pg_sleep(0.01) IS NOT NULL AND NOT pg_is_in_recovery() LIMIT 1)`;
@@ -26,7 +25,7 @@ export async function awaitWrites(
     for (; performance.now() < endsAt; await sleep(sinceS > 0 ? 100 : 20))
       if (
         existsSync(`${layout.socketDirectory}/.s.PGSQL.${layout.port}`) &&
-        (await query(asPostgres(execute), layout, ["postgres", sql]))
+        (await queryOrNull(execute, layout, ["postgres", sql]))
       )
         return true;
     return false;

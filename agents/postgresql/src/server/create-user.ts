@@ -1,9 +1,11 @@
 /** Creates an application's user and database, or the user with which another pair follows this one. */
 
 import { createHmac, hash, pbkdf2Sync, randomBytes } from "node:crypto";
+import { sqlIdentifier } from "@bulkhead/core/mscs";
 import type { Execution } from "@bulkhead/runtime";
-import { type Machine, runningLayout, type Target } from "./database.ts";
-import { errorOf, identifier, literal, queryLocally, runLocally, runRemotely } from "./sql.ts";
+import { type PairDatabase, runningLayout } from "./database.ts";
+import type { Machine } from "./machine.ts";
+import { errorOf, literal, queryLocally, runLocally, runRemotely } from "./psql.ts";
 
 export interface NewUser {
   name: string;
@@ -35,7 +37,7 @@ function scramVerifier(password: string): string {
 /** It never changes an existing user, because the caller would learn that user's new password. */
 export async function createUser(
   machine: Machine,
-  target: Target,
+  target: PairDatabase,
   { name, password, isForReplication }: NewUser,
 ): Promise<{ loginError: string | null }> {
   if (name.length > 63)
@@ -58,7 +60,7 @@ export async function createUser(
     );
   const run = (sql: string): Promise<Execution> =>
     runLocally(machine.run, layout, { sql, options, timeoutMs: 25_000 });
-  const user = identifier(name);
+  const user = sqlIdentifier(name);
   const rights = isForReplication ? "LOGIN REPLICATION IN ROLE pg_monitor" : "LOGIN";
   const role = await run(`CREATE ROLE ${user} ${rights} PASSWORD ${literal(scramVerifier(password))}`);
   if (role.code !== 0) throw new Error(`Cannot create the user ${name}: ${errorOf(role)}.`);

@@ -1,6 +1,6 @@
 /** Finds the files and programs of this node's PostgreSQL servers. */
+
 import { existsSync } from "node:fs";
-import { readFile } from "node:fs/promises";
 import {
   declaredDirectory,
   type MscsPolicy,
@@ -8,8 +8,40 @@ import {
   postgresResources,
   resourceId,
 } from "@bulkhead/core/mscs";
-import type { Layout } from "../facts/queries.ts";
+import { readTextOrEmpty } from "@bulkhead/runtime";
 import { withPostgresPrograms } from "./programs.ts";
+
+export interface Layout {
+  data: string;
+  /** The admin's postgresql.conf. */
+  config: string;
+  /** The file with the fleet file's settings, if there is one. */
+  declared?: string;
+  programs: string;
+  port: number;
+  socketDirectory: string;
+  /** Null on a shared disk. */
+  replicated: { major: string } | null;
+}
+
+/** Where a replicated server is, whether or not it runs. The records of tasks store it. */
+export interface Installation {
+  data: string;
+  programs: string;
+  major: string;
+}
+
+export type Location = Installation & Pick<Layout, "config">;
+
+export const socketDirectory = "/run/postgresql";
+
+/** Reads the resource agent's layout file, or its answer to `locate`. Null if it is incomplete. */
+export function parseLocation(text: string): Location | null {
+  const [data, config, programs, major] = text.split("\n");
+  return data && programs && major
+    ? { data, config: config || `${data}/postgresql.conf`, programs, major }
+    : null;
+}
 
 export async function layoutsOf(policy: MscsPolicy, groupName: string): Promise<(Layout | null)[]> {
   const servers = postgresResources(await withPostgresPrograms(policy)).filter(
@@ -22,19 +54,15 @@ export async function layoutsOf(policy: MscsPolicy, groupName: string): Promise<
 
 /** The resource agent of a replicated server writes its layout. Null while that server is not running. */
 export async function layoutOf(resource: PostgresResource, id: string): Promise<Layout | null> {
-  const [data, config, programs, major] =
-    resource.type === "postgresql"
-      ? [resource.dataDir, resource.configFile, resource.binDir ?? "/usr/bin"]
-      : (await readFile(`/run/resource-agents/bulkhead-${id}.d/layout`, "utf8").catch(() => "")).split("\n");
-  if (!data || !programs) return null;
+  const socket = { port: resource.port, socketDirectory };
+  if (resource.type === "postgresql") {
+    const { dataDir: data, configFile, binDir } = resource;
+    const config = configFile || `${data}/postgresql.conf`;
+    return { ...socket, data, config, programs: binDir ?? "/usr/bin", replicated: null };
+  }
+  const location = parseLocation(await readTextOrEmpty(`/run/resource-agents/bulkhead-${id}.d/layout`));
+  if (location === null) return null;
+  const { major, ...files } = location;
   const declared = `${declaredDirectory}/${id}/settings.conf`;
-  return {
-    ...(major && existsSync(declared) && { declared }),
-    data,
-    config: config || `${data}/postgresql.conf`,
-    programs,
-    port: resource.port,
-    socketDirectory: "/run/postgresql",
-    replicated: major ? { major } : null,
-  };
+  return { ...socket, ...files, ...(existsSync(declared) && { declared }), replicated: { major } };
 }

@@ -3,13 +3,31 @@
 import { readdir } from "node:fs/promises";
 import { installCommand } from "@bulkhead/core/fleet";
 import type { MscsPolicy, MscsResource } from "@bulkhead/core/mscs";
-import { missingPrograms, thisDistribution } from "@bulkhead/runtime";
+import { type Execute, missingPrograms, thisDistribution } from "@bulkhead/runtime";
 
-/** Versioned server directories, as used by Debian and by PostgreSQL's own RPM repository. */
-const versionedServers = [
-  { parent: "/usr/lib/postgresql", form: /^\d+$/ },
-  { parent: "/usr", form: /^pgsql-\d+$/ },
-];
+/** The versioned directories of Debian, of PostgreSQL's own RPM repository and of SUSE, and then that of the other distributions. */
+async function directoriesWith(program: string): Promise<string[]> {
+  const versions = await Promise.all(
+    Object.entries({
+      "/usr/lib/postgresql": /^\d+$/,
+      "/usr": /^pgsql-\d+$/,
+      "/usr/lib": /^postgresql\d+$/,
+    }).map(async ([parent, form]) => {
+      const names = await readdir(parent).catch(() => []);
+      return names.filter((name) => form.test(name)).map((name) => `${parent}/${name}/bin`);
+    }),
+  );
+  const directories = [...versions.flat(), "/usr/bin"];
+  const missing = await missingPrograms(directories.map((path) => `${path}/${program}`));
+  return directories.filter((path) => !missing.includes(`${path}/${program}`));
+}
+
+/** The directory of that version's programs, or null. */
+export async function findServer(run: Execute, major: string): Promise<string | null> {
+  for (const directory of await directoriesWith("postgres"))
+    if (/\d+/.exec((await run(`${directory}/postgres`, ["-V"])).stdout)?.[0] === major) return directory;
+  return null;
+}
 
 /**
  * Fills in every missing `binDir`. Debian and Ubuntu install servers in versioned directories and have no
@@ -34,16 +52,8 @@ function lacksBinDir(resource: MscsResource): resource is Extract<MscsResource, 
 }
 
 async function findPostgres(): Promise<string> {
-  if ((await missingPrograms(["/usr/bin/pg_ctl"])).length === 0) return "/usr/bin";
-  const versions = await Promise.all(
-    versionedServers.map(async ({ parent, form }) => {
-      const names = await readdir(parent).catch(() => []);
-      return names.filter((name) => form.test(name)).map((name) => `${parent}/${name}/bin`);
-    }),
-  );
-  const directories = versions.flat();
-  const missing = await missingPrograms(directories.map((path) => `${path}/pg_ctl`));
-  const found = directories.filter((path) => !missing.includes(`${path}/pg_ctl`));
+  const found = await directoriesWith("pg_ctl");
+  if (found.includes("/usr/bin")) return "/usr/bin";
   const [only, ...others] = found;
   if (only === undefined)
     throw new Error(

@@ -1,30 +1,40 @@
-/** Runs one task to its end in its own unit, and records the result. Its argument is the directory of the task's record, or a timer's backup. */
+/**
+ * Runs one backup, restore or installation to its end. These take hours, so this program has its own systemd unit and outlives the agent.
+ *
+ * The agent and the program share only the task's record, whose directory is the argument. The agent writes it before the start, and the
+ * program adds its progress and, before it exits, its result. A record that is still running without its unit was therefore interrupted,
+ * and the agent starts the program again. So every task must be safe to repeat.
+ *
+ * A timer runs a backup without an agent or a record, and passes it as JSON after `--scheduled`. Timers and records that an earlier release
+ * has written stay on the machine, so both formats are stored data.
+ */
 
+import assert from "node:assert/strict";
 import { errorText, escapeControls } from "@bulkhead/core/fleet";
 import type { TaskState } from "@bulkhead/core/mscs";
 import { execute } from "@bulkhead/runtime";
 import { backUp, type ScheduledBackup } from "../backups/back-up.ts";
+import type { Progress } from "../backups/programs.ts";
 import { installServer } from "../backups/software.ts";
 import { recordedFailure } from "../backups/units.ts";
-import { replaceData } from "../restores/replace-data.ts";
-import { finishRestore, prepareRestore } from "../restores/restore.ts";
+import { finishRestore, prepareRestore, type TaskResult } from "../restores/restore.ts";
 import { testRestore } from "../restores/restore-test.ts";
-import { discardRestore } from "../restores/staging.ts";
-import { type Progress, readRecord, type TaskRecord, type TaskResult, writeRecord } from "./task-records.ts";
+import { discardRestore, replaceData } from "../restores/staging.ts";
+import { readRecord, type TaskRecord, writeRecord } from "./task-records.ts";
 
 async function perform(record: TaskRecord, report: Progress): Promise<TaskResult | string> {
   const { task, paths, installation, directory, backup } = record;
   const stanza = { run: execute, paths, stanza: record.stanza };
   if (task.kind === "install-server") return installServer(execute, task.major);
   if (task.kind === "back-up") {
-    if (!backup) throw new Error("The task's record has no repository.");
+    assert(backup, "The record of a backup has its repository.");
     return backUp(stanza, { ...backup, type: "full", adopts: task.adopts === true }, report);
   }
   if (task.kind === "test-restore") {
-    if (directory === null) throw new Error("The task's record has no directory.");
+    assert(directory !== null, "The record of a restore test has its directory.");
     return testRestore({ ...stanza, directory }, task.mark, report);
   }
-  if (installation === null) throw new Error("The task's record has no data directory.");
+  assert(installation, "The record of a node's task has its data directory.");
   switch (task.kind) {
     case "prepare-restore":
       return prepareRestore(stanza, { ...installation, at: task.at, backup: task.backup ?? null }, report);
@@ -68,5 +78,8 @@ async function backUpOnSchedule({ paths, stanza, ...backup }: ScheduledBackup): 
   );
 }
 
-const [first = "", second = ""] = process.argv.slice(2);
-await (first === "--scheduled" ? backUpOnSchedule(JSON.parse(second) as ScheduledBackup) : main(first));
+const argument = process.argv.at(-1);
+assert(argument);
+await (process.argv[2] === "--scheduled"
+  ? backUpOnSchedule(JSON.parse(argument) as ScheduledBackup)
+  : main(argument));

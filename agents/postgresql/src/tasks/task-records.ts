@@ -4,16 +4,11 @@ import { readdir, rm, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { DatabaseTask, TaskState } from "@bulkhead/core/mscs";
 import { readOrNull, replaceFile } from "@bulkhead/runtime";
-import type { BackupPaths, Installation } from "../backups/context.ts";
+import type { BackupPlace } from "../backups/back-up.ts";
+import type { Installation } from "../server/layout.ts";
+import type { MachinePaths } from "../server/machine.ts";
 
 const keptMs = 30 * 86_400_000;
-
-export interface BackupPlace {
-  /** The repository's directory. Null for S3. */
-  repository: string | null;
-  /** It has the error of the last backup, and is empty if that has succeeded. */
-  resultFile: string;
-}
 
 /** A task's parameters from the policy. They are recorded once, because a data directory cannot be located while it is replaced. */
 export interface TaskPlace {
@@ -30,16 +25,11 @@ export interface TaskPlace {
 
 export interface TaskRecord extends TaskPlace, TaskState {
   task: DatabaseTask;
-  paths: BackupPaths;
+  paths: MachinePaths;
   attempts: number;
   /** Why the last attempt could not be started. */
   startError?: string | null;
 }
-
-export type TaskResult = Omit<TaskState, "state">;
-
-/** Records what a task is doing. */
-export type Progress = (message: string) => Promise<void>;
 
 export const tasksDirectory = (stateDir: string): string => join(stateDir, "database-tasks");
 

@@ -2,9 +2,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { DatabaseTask } from "@bulkhead/core/mscs";
+import { silentLogger } from "@bulkhead/runtime";
 import { expect, it, onTestFinished } from "vitest";
-import { answerBackupRequest, type BackupContext } from "../backup-requests.ts";
+import { answerBackupRequest } from "../backup-requests.ts";
+import type { BackupContext } from "../backups/context.ts";
 import { checkRoom } from "../backups/room.ts";
+import { defaultPaths } from "../server/machine.ts";
 
 const task: DatabaseTask = { kind: "discard-restore", group: "sql", resource: "db" };
 
@@ -17,6 +20,8 @@ function createNode(): { unit: { description: string | null; starts: number }; c
     node: "db-1",
     stateDir,
     taskProgram: "task.mjs",
+    log: silentLogger,
+    paths: defaultPaths,
     policy: { service: "none" } as BackupContext["policy"],
     locate: () => Promise.resolve({ data: join(stateDir, "main"), programs: "/usr/bin", major: "15" }),
     run(program, args) {
@@ -56,7 +61,7 @@ it("reports why a task cannot be started", async () => {
   const run: typeof context.run = (program, args) =>
     program === "systemd-run"
       ? Promise.resolve({ code: 1, stdout: "", stderr: "Too many units" })
-      : context.run!(program, args);
+      : context.run(program, args);
   const ask = () => answerBackupRequest({ ...context, run }, { ask: "task", id: "a", task });
   for (let asked = 0; asked < 3; asked += 1) await expect(ask()).rejects.toThrow("Too many units");
   expect(await ask()).toEqual({

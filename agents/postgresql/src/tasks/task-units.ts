@@ -13,7 +13,7 @@ import {
   unsandboxed,
 } from "@bulkhead/runtime";
 import { backupPlaceOf } from "../backups/back-up.ts";
-import { type Host, installationOf, repositoryOfGroup, repositoryOfStanza } from "../backups/context.ts";
+import { type BackupContext, repositoryOfGroup, repositoryOfStanza } from "../backups/context.ts";
 import { emptyDirectory, outputOf } from "../backups/programs.ts";
 import { readSchedules } from "../backups/setup.ts";
 import { stagingOf } from "../restores/staging.ts";
@@ -28,7 +28,7 @@ import {
 
 const maxAttempts = 3;
 
-async function placeOf(host: Host, task: DatabaseTask): Promise<TaskPlace> {
+async function placeOf(host: BackupContext, task: DatabaseTask): Promise<TaskPlace> {
   const plain = { stanza: "", installation: null, directory: null, needsNetwork: true };
   if (task.kind === "install-server") return { ...plain, unit: "bulkhead-task-install.service" };
   if (task.kind === "back-up" || task.kind === "test-restore") {
@@ -43,7 +43,7 @@ async function placeOf(host: Host, task: DatabaseTask): Promise<TaskPlace> {
       throw new Error(`${host.node} doesn't know the data directory of ${stanza} yet.`);
     return { ...place, backup: backupPlaceOf(host, repository) };
   }
-  const { data, programs, major } = await installationOf(host, task);
+  const { data, programs, major } = await host.locate(task);
   const unit = `bulkhead-task-data-${`${task.group}.${task.resource}`.replaceAll(/[^\w.-]/g, "_")}.service`;
   const place = { ...plain, unit, installation: { data, programs, major } };
   if (task.kind === "replace-data" || task.kind === "discard-restore") return place;
@@ -51,7 +51,7 @@ async function placeOf(host: Host, task: DatabaseTask): Promise<TaskPlace> {
   return { ...place, stanza: repositoryOfGroup(host, task.group).stanza, directory: stagingOf(data) };
 }
 
-function supervised(host: Host, id: string, { unit }: TaskPlace): SupervisedTask<TaskRecord> {
+function supervised(host: BackupContext, id: string, { unit }: TaskPlace): SupervisedTask<TaskRecord> {
   const files = join(tasksDirectory(host.stateDir), id);
   return {
     run: host.run,
@@ -63,7 +63,7 @@ function supervised(host: Host, id: string, { unit }: TaskPlace): SupervisedTask
 }
 
 export async function superviseTask(
-  host: Host,
+  host: BackupContext,
   { id, task }: { id: string; task: DatabaseTask },
 ): Promise<TaskState> {
   const files = join(tasksDirectory(host.stateDir), id);
@@ -91,7 +91,7 @@ export async function superviseTask(
   return { state, message };
 }
 
-async function createRecord(host: Host, files: string, task: DatabaseTask): Promise<TaskRecord> {
+async function createRecord(host: BackupContext, files: string, task: DatabaseTask): Promise<TaskRecord> {
   const place = await placeOf(host, task);
   const record: TaskRecord = {
     ...place,
@@ -112,7 +112,7 @@ const createScript = `[ ! -L "$1" ] || { echo "$1 is a symbolic link." >&2; exit
 chown -h postgres: "$1" || exit
 [ -z "$2" ] || chcon -h --reference="$2" "$1" 2>/dev/null || :`;
 
-async function prepareUnit(host: Host, files: string, record: TaskRecord): Promise<TransientUnit> {
+async function prepareUnit(host: BackupContext, files: string, record: TaskRecord): Promise<TransientUnit> {
   const { directory, needsNetwork, installation } = record;
   const properties = ["Nice=10", "IOSchedulingPriority=7", "OOMScoreAdjust=500"];
   if (directory !== null) {
@@ -133,7 +133,7 @@ async function prepareUnit(host: Host, files: string, record: TaskRecord): Promi
 }
 
 /** A staged restore stays until `discard-restore`, but nothing else would remove a test's copy. */
-async function abandon(host: Host, files: string, record: TaskRecord): Promise<TaskState> {
+async function abandon(host: BackupContext, files: string, record: TaskRecord): Promise<TaskState> {
   await writeRecord(files, { ...record, state: "failed" });
   if (record.task.kind === "test-restore" && record.directory !== null && record.attempts > 0)
     if ((await occupantOf(host.run, record.unit)) === null)
@@ -141,7 +141,7 @@ async function abandon(host: Host, files: string, record: TaskRecord): Promise<T
   return { state: "failed", message: record.message };
 }
 
-export async function stopTask(host: Host, id: string): Promise<void> {
+export async function stopTask(host: BackupContext, id: string): Promise<void> {
   const files = join(tasksDirectory(host.stateDir), id);
   const known = await readRecord(files);
   if (known === null) return;

@@ -41,7 +41,7 @@ import {
   startDialog,
 } from "@bulkhead/runtime";
 import { answerBackupRequest, applyRepositories } from "../backup-requests.ts";
-import type { Host } from "../backups/context.ts";
+import type { BackupContext } from "../backups/context.ts";
 import { fromPgBackRest, serverQuery } from "../backups/last-backup.ts";
 import { asOwner, configFile } from "../backups/programs.ts";
 import { readStanza } from "../backups/repository.ts";
@@ -59,7 +59,7 @@ const diskMb = 1_500;
 const answer = (stdout = ""): Execution => ({ code: 0, stdout, stderr: "" });
 
 export class Machine {
-  readonly context: Host;
+  readonly context: BackupContext;
   readonly address: string;
   readonly data: string;
   /** The arguments of each systemd-run. */
@@ -86,7 +86,7 @@ export class Machine {
       node,
       stateDir: join(own, "state"),
       taskProgram: fileURLToPath(new URL("../tasks/task-program.ts", import.meta.url)),
-      policy: null,
+      policy: { service: "none" } as NodePolicy,
       log: silentLogger,
       locate: () => Promise.resolve({ data: this.data, programs, major }),
       run: this.#run,
@@ -252,7 +252,7 @@ export class Site {
     const policy = { service: "none", repositories: [repository] } as NodePolicy;
     machine.context.policy = policy;
     const backupTls = await this.certify(machine.context.node, machine.address);
-    await applyRepositories(machine.context, policy, {
+    await applyRepositories(machine.context, {
       backupTls,
       named: { "key@1": "right key", ...named },
     });
@@ -421,7 +421,7 @@ archive_command = 'sh ${context.paths.config}/archive-wal.sh pgbackrest --config
       () => {},
     );
     for (const machine of [this.node, this.peer, this.keeper]) {
-      await applyRepositories(machine.context, { service: "none" } as NodePolicy, {});
+      await applyRepositories({ ...machine.context, policy: { service: "none" } as NodePolicy }, {});
       await machine.stopServer();
     }
     for (const disk of this.#disks) await execute("umount", ["--lazy", disk]);

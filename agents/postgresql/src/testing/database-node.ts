@@ -1,4 +1,5 @@
 /** A node's database module with real PostgreSQL servers in a temporary directory. Pacemaker's attributes are kept in memory. */
+
 import { globSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { fileURLToPath } from "node:url";
@@ -16,6 +17,7 @@ import {
 } from "@bulkhead/runtime";
 import { createDatabaseModule } from "../module.ts";
 import { asPostgres } from "../server/access.ts";
+import { defaultPaths } from "../server/machine.ts";
 
 export const programs: string =
   process.env["BULKHEAD_TEST_POSTGRES"] ?? globSync("/usr/lib/postgresql/*/bin").sort().at(-1) ?? "";
@@ -48,6 +50,7 @@ export class DatabaseNode {
     this.applied = this.#appliedWith({});
     const run: Execute = (program, args, options) => {
       this.commands.push(args.join(" "));
+      if (args.at(-1) === "locate") return execute("env", [`HA_RSCTMP=${home}`, program, ...args], options);
       return program === "attrd_updater"
         ? Promise.resolve(this.#attrd(args))
         : execute(program, args, options);
@@ -65,15 +68,14 @@ export class DatabaseNode {
       node: "db-1",
       clock: { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + this.skippedMs },
       log: silentLogger,
-      directory: `${home}/declared`,
+      stateDir: `${home}/state`,
+      paths: { ...defaultPaths, config: `${home}/declared` },
+      taskProgram: "",
       resourceAgent: fileURLToPath(new URL("../../../mscs/ocf/replicated-postgresql", import.meta.url)),
       run,
-      outside: ((program, args, options) =>
-        run("env", [`HA_RSCTMP=${home}`, program, ...args], options)) as Execute,
       layoutOf: () => Promise.resolve(layout),
     };
-    const unused = (): Promise<void> => Promise.resolve();
-    this.module = createDatabaseModule(machine, { apply: unused, answer: unused });
+    this.module = createDatabaseModule(machine);
   }
 
   sh(script: string, stdin = ""): Promise<string> {

@@ -9,6 +9,7 @@ export * from "./adoption/kept-meta.ts";
 export * from "./adoption/names.ts";
 export type * from "./adoption/report.ts";
 export * from "./backups/archive.ts";
+export * from "./backups/config-text.ts";
 export { scheduleOf } from "./backups/fields.ts";
 export * from "./backups/managed.ts";
 export type * from "./backups/messages.ts";
@@ -21,6 +22,7 @@ export * from "./backups/setup-check.ts";
 export * from "./backups/stanzas.ts";
 export * from "./backups/state.ts";
 export * from "./backups/timelines.ts";
+export * from "./backups/verification.ts";
 export * from "./backups/versions.ts";
 export * from "./backups/wal.ts";
 export * from "./backups/wal-segment.ts";
@@ -40,6 +42,7 @@ export * from "./commands/progress.ts";
 export * from "./commands/replica-commands.ts";
 export * from "./commands/table.ts";
 export * from "./databases/clients.ts";
+export * from "./databases/config-syntax.ts";
 export * from "./databases/cutover.ts";
 export * from "./databases/declared.ts";
 export {
@@ -49,9 +52,12 @@ export {
   secretOnly,
   sourceName,
 } from "./databases/fields.ts";
+export * from "./databases/lockouts.ts";
 export type * from "./databases/messages.ts";
 export * from "./databases/move-in/compare.ts";
+export * from "./databases/move-in/copying.ts";
 export type * from "./databases/move-in/facts.ts";
+export { notice, sqlIdentifier } from "./databases/move-in/findings.ts";
 export { collationsOf } from "./databases/move-in/sort-order.ts";
 export {
   mergedComparison,
@@ -61,6 +67,7 @@ export {
 } from "./databases/move-in/verdict.ts";
 export * from "./databases/readings.ts";
 export { restartNeed } from "./databases/setting-names.ts";
+export * from "./databases/trial.ts";
 export * from "./fencing/attempts.ts";
 export * from "./fencing/devices.ts";
 export * from "./fencing/fields.ts";

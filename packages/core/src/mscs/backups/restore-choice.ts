@@ -3,7 +3,7 @@ import { defineMessages, type Message } from "../../fleet/index.ts";
 import { rangesText, utcSecond } from "../../format/format.ts";
 import { type Archive, isArchived, isExact, type Reading, type StoredBackup, stampsIn } from "./archive.ts";
 import { rangesOf, type Span, spansOf, type TimeRange, usableFrom } from "./restorable.ts";
-import { positionOf, segmentIn, segmentName, segmentNumber, timelineOf } from "./timelines.ts";
+import { lsnOf, positionOf, segmentIn, segmentName, segmentNumber, timelineOf } from "./timelines.ts";
 import type { Stamp } from "./wal-segment.ts";
 
 export interface RestoreRequest {
@@ -144,6 +144,14 @@ export function targetOf({ era }: RestoreChoice, { last }: RestoreEnd, backup: S
   const borrowed =
     isNeeded && isArchived(archive.runs, source) ? { source, name, bytes: end % segmentBytes } : null;
   return { timeline, position, borrowed };
+}
+
+/** The options with which an admin has pgBackRest restore the same data elsewhere. */
+export function pgBackRestOptionsFor(choice: RestoreChoice, end: RestoreEnd, backup: StoredBackup): string {
+  const { position } = targetOf(choice, end, backup);
+  const { id } = choice.era.timeline;
+  const target = position === null ? "--type=immediate" : `--type=lsn --target=${lsnOf(position)}`;
+  return `--set=${backup.label} ${target} --target-timeline=${id === timelineOf(backup.lastSegment) ? "current" : id}`;
 }
 
 /** The most that the data can grow to, unless it was larger in between than it is now. */

@@ -3,9 +3,10 @@
 import { basename } from "node:path";
 import type { PostgresFacts } from "@bulkhead/core/mscs";
 import type { Execute } from "@bulkhead/runtime";
-import { shell } from "../server/access.ts";
+import { asPostgres, shell } from "../server/access.ts";
+import type { Layout } from "../server/layout.ts";
 import type { CatalogNeeds } from "./needs.ts";
-import { type Catalog, type Database, type Layout, queryCatalog } from "./queries.ts";
+import { type Catalog, type Database, queryCatalog } from "./queries.ts";
 
 /** For servers that keep no statistics. */
 const rescanMs = 3_600_000;
@@ -14,7 +15,7 @@ const scansPerRound = 8;
 /** A directory of 1 MB, which is about 50,000 files, is listed at most every 10 s. */
 const directoryBytesPerMs = 100;
 
-export class Databases {
+export class CatalogScanner {
   readonly #run: Execute;
   readonly #catalogs = new Map<
     string,
@@ -66,7 +67,7 @@ export class Databases {
       'for it; do for file in "$it"/*_init; do [ ! -e "$file" ] || echo "$it"; break; done; done';
     const found = (
       await shell(
-        this.#run,
+        asPostgres(this.#run),
         script,
         due.map(([path]) => path),
       )

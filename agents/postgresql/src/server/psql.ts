@@ -1,11 +1,54 @@
-/** Runs SQL with psql, on this node's server or on another one. Statements and passwords never appear in arguments. */
+/** Runs SQL with psql, on this node's server or on another one. Passwords, and statements with a user's input, never appear in arguments. */
+
 import type { Execute, Execution } from "@bulkhead/runtime";
-import { psqlCommand, type Server } from "../facts/queries.ts";
 import { asPostgres } from "./access.ts";
+import type { Layout } from "./layout.ts";
 
 export const literal = (text: string): string => `E'${text.replaceAll(/['\\]/g, "$&$&")}'`;
 
-export const identifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;
+/** DROP DATABASE and CREATE DATABASE wait 5 s for other sessions, so ours must end sooner. */
+const sessionOptions = [
+  "statement_timeout=2s",
+  "lock_timeout=200ms",
+  "search_path=pg_catalog",
+  // A database's owner can set a role for it.
+  "role=none",
+  "standard_conforming_strings=on",
+  "default_transaction_isolation=read\\ committed",
+  "jit=off",
+  "log_statement=none",
+  "log_min_duration_statement=-1",
+  "pg_stat_statements.track=none",
+];
+
+export type LocalServer = Pick<Layout, "programs" | "port" | "socketDirectory">;
+
+/** For the environment of a client. The last value of a setting wins. */
+export const optionsVariable = (options: readonly string[]): string =>
+  `PGOPTIONS=${options.map((option) => `-c ${option}`).join(" ")}`;
+
+/** The arguments of `env` that start psql. */
+export function psqlCommand(
+  server: LocalServer,
+  database: string,
+  options: readonly string[] = [],
+): string[] {
+  return [
+    // Unlike -d, this is never read as a connection string.
+    `PGDATABASE=${database}`,
+    "PGAPPNAME=bulkhead-agent",
+    optionsVariable([...sessionOptions, ...options]),
+    `${server.programs}/psql`,
+    "-XqAtw",
+    "--set=ON_ERROR_STOP=1",
+    "-h",
+    server.socketDirectory,
+    "-p",
+    `${server.port}`,
+    "-U",
+    "postgres",
+  ];
+}
 
 interface Script {
   sql: string;
@@ -19,7 +62,7 @@ interface Script {
 /** The script ends at its first error. The output of earlier statements is still returned. */
 export function runLocally(
   run: Execute,
-  server: Server,
+  server: LocalServer,
   { sql, database = "postgres", options = [], timeoutMs = 6000, hasServerSettings = false }: Script,
 ): Promise<Execution> {
   const words = [
@@ -27,16 +70,30 @@ export function runLocally(
     ...psqlCommand(server, database, options).filter(
       (word) => !hasServerSettings || !word.startsWith("PGOPTIONS="),
     ),
-    "--set=ON_ERROR_STOP=1",
   ];
   return asPostgres(run)("env", words, { stdin: sql, timeoutMs });
 }
 
 /** `sql` must return one JSON value. */
-export async function queryLocally<Row>(run: Execute, server: Server, sql: string): Promise<Row> {
-  const result = await runLocally(run, server, { sql });
+export async function queryLocally<Row>(
+  run: Execute,
+  server: LocalServer,
+  script: string | Script,
+): Promise<Row> {
+  const result = await runLocally(run, server, typeof script === "string" ? { sql: script } : script);
   if (result.code !== 0) throw new Error(`Cannot query PostgreSQL: ${errorOf(result)}`);
   return JSON.parse(result.stdout) as Row;
+}
+
+/** For polls. It asks for no conversion to UTF-8, which one invalid name in a SQL_ASCII database would fail. */
+export async function queryOrNull<Row>(
+  run: Execute,
+  server: LocalServer,
+  [database, sql]: [string, string],
+): Promise<Row | null> {
+  const words = [...psqlCommand(server, database), "-c", sql];
+  const { code, stdout } = await asPostgres(run)("env", words, { timeoutMs: 4000 });
+  return code === 0 ? (JSON.parse(stdout) as Row) : null;
 }
 
 export type Connection = Record<string, string | number>;

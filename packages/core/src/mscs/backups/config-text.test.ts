@@ -1,9 +1,9 @@
-import type { Repository } from "@bulkhead/core/fleet";
 import { expect, it } from "vitest";
-import { clientsOf, configText } from "./config-text.ts";
-import type { Host } from "./context.ts";
+import type { Repository } from "../../fleet/index.ts";
+import { pgBackRestClients, pgBackRestConfig } from "./config-text.ts";
 
 const machine = (node: string): Repository["machine"] => ({ node, address: "192.0.2.1" });
+const host = { node: "witness-1", paths: { config: "/etc", work: "/var", sockets: "/run" } };
 const repository: Repository = {
   cluster: "data",
   group: "sql",
@@ -25,7 +25,7 @@ it("admits each machine only to its own stanzas", () => {
     machine: machine("db-1"),
     nodes: ["shop-1", "shop-2"].map(machine),
   };
-  expect(Object.fromEntries(clientsOf([repository, other], "db-1"))).toEqual({
+  expect(Object.fromEntries(pgBackRestClients([repository, other], "db-1"))).toEqual({
     "witness-1": ["data-sql"],
     "shop-1": ["shop-sql"],
     "shop-2": ["shop-sql"],
@@ -35,9 +35,8 @@ it("admits each machine only to its own stanzas", () => {
 it.each(["hidden\nrepo1-path=/etc", "hidden ", ""])(
   "refuses the key %j without showing it",
   (encryptionKey) => {
-    const host = { node: "witness-1", paths: { config: "/etc", work: "/var" } } as Host;
     const write = (): string =>
-      configText(host, [{ repository: { ...repository, encryptionKey }, database: null }], "2.45");
+      pgBackRestConfig(host, [{ repository: { ...repository, encryptionKey }, database: null }], "2.45");
     expect(write).toThrow("repo1-cipher-pass");
     expect(write).not.toThrow("hidden");
   },
@@ -47,7 +46,6 @@ it.each([
   ["2.45", "repo1-retention-diff=2", "repo1-block"],
   ["2.55.1", "repo1-block=y", "repo1-retention-diff"],
 ])("keeps the differential backups of version %s small or few", (version, wanted, unwanted) => {
-  const host = { node: "witness-1", paths: { config: "/etc", work: "/var" } } as Host;
-  const text = configText(host, [{ repository, database: null }], version);
+  const text = pgBackRestConfig(host, [{ repository, database: null }], version);
   expect([text.includes(wanted), text.includes(unwanted)]).toEqual([true, false]);
 });

@@ -1,21 +1,23 @@
 /** The text of pgBackRest's configuration files. */
-import { join } from "node:path";
-import { backupPort, type Repository } from "@bulkhead/core/fleet";
-import { hasFeature, keptDifferentials } from "@bulkhead/core/mscs";
-import type { BackupPaths, Host } from "./context.ts";
+import { backupPort, type Repository } from "../../fleet/index.ts";
+import { keptDifferentials } from "./room.ts";
+import { hasFeature } from "./versions.ts";
+
+/** The directories of pgBackRest's configuration and keys, of its locks, and of PostgreSQL's sockets. */
+type Directories = Record<"config" | "work" | "sockets", string>;
 
 type Options = [name: string, value: string | number][];
 
 /** A repository with its secrets. `database` is null on its backup machine. */
-export interface Member {
+export interface StanzaMember {
   repository: Repository;
   database: { data: string; major: number } | null;
 }
 
-export const tlsFiles = ({ config }: BackupPaths): Record<"caCert" | "cert" | "key", string> => ({
-  caCert: join(config, "backup-ca.crt"),
-  cert: join(config, "backup.crt"),
-  key: join(config, "backup.key"),
+export const backupTlsFiles = ({ config }: Directories): Record<"caCert" | "cert" | "key", string> => ({
+  caCert: `${config}/backup-ca.crt`,
+  cert: `${config}/backup.crt`,
+  key: `${config}/backup.key`,
 });
 
 function section(title: string, options: Options): string {
@@ -30,8 +32,8 @@ function section(title: string, options: Options): string {
   return `\n[${title}]\n${lines.join("")}`;
 }
 
-function tlsOptions(prefix: string, paths: BackupPaths): Options {
-  const { caCert, cert, key } = tlsFiles(paths);
+function tlsOptions(prefix: string, paths: Directories): Options {
+  const { caCert, cert, key } = backupTlsFiles(paths);
   return [
     [`${prefix}-ca-file`, caCert],
     [`${prefix}-cert-file`, cert],
@@ -39,7 +41,7 @@ function tlsOptions(prefix: string, paths: BackupPaths): Options {
   ];
 }
 
-function hostOptions(prefix: string, address: string, paths: BackupPaths): Options {
+function hostOptions(prefix: string, address: string, paths: Directories): Options {
   return [
     [prefix, address],
     [`${prefix}-type`, "tls"],
@@ -63,7 +65,7 @@ function s3Options({ s3 }: Repository): Options {
   ];
 }
 
-function stanzaOptions({ repository, database }: Member, paths: BackupPaths, version: string): Options {
+function stanzaOptions({ repository, database }: StanzaMember, paths: Directories, version: string): Options {
   const { s3, machine, directory, encryptionKey, keepDays, port } = repository;
   const storage: Options = [
     ["repo1-path", directory.replace(/(?<=.)\/+$/, "")],
@@ -88,7 +90,7 @@ function stanzaOptions({ repository, database }: Member, paths: BackupPaths, ver
 }
 
 /** The machines that may connect to this one, each with its stanzas. With S3, the nodes don't connect to the backup machine. */
-export function clientsOf(repositories: readonly Repository[], own: string): Map<string, string[]> {
+export function pgBackRestClients(repositories: readonly Repository[], own: string): Map<string, string[]> {
   const clients = new Map<string, string[]>();
   for (const { machine, nodes, s3, stanza } of repositories) {
     for (const { node } of machine.node !== own ? [machine] : s3 ? [] : nodes)
@@ -97,20 +99,24 @@ export function clientsOf(repositories: readonly Repository[], own: string): Map
   return clients;
 }
 
-export function configText({ node: own, paths }: Host, members: readonly Member[], version: string): string {
+export function pgBackRestConfig(
+  { node: own, paths }: { node: string; paths: Directories },
+  members: readonly StanzaMember[],
+  version: string,
+): string {
   const repositories = members.map(({ repository }) => repository);
   return [
     "# Written by bulkhead-agent from the fleet file. Changes are overwritten.\n",
     section("global", [
-      ["lock-path", join(paths.work, "lock")],
-      ["spool-path", join(paths.work, "spool")],
+      ["lock-path", `${paths.work}/lock`],
+      ["spool-path", `${paths.work}/spool`],
       ["log-level-file", "off"],
       ["compress-type", "zst"],
       ["start-fast", "y"],
       ["tls-server-address", "*"],
       ["tls-server-port", backupPort],
       ...tlsOptions("tls-server", paths),
-      ...[...clientsOf(repositories, own)].map(([node, stanzas]): Options[number] => [
+      ...[...pgBackRestClients(repositories, own)].map(([node, stanzas]): Options[number] => [
         "tls-server-auth",
         `${node}=${stanzas.join()}`,
       ]),
@@ -126,7 +132,11 @@ export function configText({ node: own, paths }: Host, members: readonly Member[
 }
 
 /** Lists both nodes, because pgBackRest finds the primary. */
-export function nodesText({ stanza, nodes, port }: Repository, data: string, paths: BackupPaths): string {
+export function stanzaNodesConfig(
+  { stanza, nodes, port }: Repository,
+  data: string,
+  paths: Directories,
+): string {
   return section(
     stanza,
     nodes.flatMap(
@@ -138,4 +148,10 @@ export function nodesText({ stanza, nodes, port }: Repository, data: string, pat
       ],
     ),
   );
+}
+
+/** The directories of the repositories on that machine's own disks. */
+export function directoriesStoredOn(repositories: readonly Repository[], own: string): string[] {
+  const stored = repositories.filter(({ machine, s3 }) => machine.node === own && s3 === null);
+  return [...new Set(stored.map(({ directory }) => directory))];
 }
