@@ -62,9 +62,13 @@ async function takeBackup(
   const deadline = performance.now() + lockWaitMs;
   const options = pgBackRestOptions(stanza, backupConfigFile(stanza.paths));
 
+  // pgBackRest's own lock ends with its process, before the unfinished files can be removed.
+  const lock = join(stanza.paths.work, `${stanza.stanza}.writing`);
+
   async function attempt(command: string[], run = stanza.run): Promise<Execution> {
     for (;;) {
-      const result = await asPostgres(run)("pgbackrest", [...options, ...command], untimed);
+      const words = ["--shared", "--no-fork", lock, "pgbackrest", ...options, ...command];
+      const result = await asPostgres(run)("flock", words, untimed);
       if (result.code !== locked || performance.now() > deadline) return result;
       await report("Waiting for a running backup.");
       await sleep(lockRetryMs);
@@ -95,8 +99,10 @@ async function takeBackup(
     await whileRoom(stanza.run, repository, copy);
   } catch (error) {
     const backups = join(repository, "backup", stanza.stanza);
+    // Another backup may have begun, or resumed this one. It then removes the files itself if it must.
+    const unlessInUse = ["flock", "--exclusive", "--timeout=5", "--conflict-exit-code=0", lock] as const;
     if (error instanceof NoRoomError)
-      await asOwner(stanza.run, ["sh", "-c", removeUnfinished, "sh", backups]);
+      await asOwner(stanza.run, [...unlessInUse, "sh", "-c", removeUnfinished, "sh", backups]);
     throw error;
   }
 }
