@@ -35,8 +35,6 @@ export async function handleMemberCommand(
           message: "Groups in the pair",
           data: (await member.tracker.refresh()).groups,
         };
-      case "mscs.move":
-        return await handlePairCommand(member, moveArgs(args));
       case "mscs.order":
         return await handlePairCommand(member, args);
       case "mscs.handover": {
@@ -103,21 +101,6 @@ function inspectContext({ node, tools, tracker, active }: Member): InspectContex
     witness: { isTls, why },
     secrets: active.secrets.named ?? {},
   };
-}
-
-/**
- * Converts a move request from an older controller. `args` has `group` and `to`, which defaults to the other
- * node.
- */
-function moveArgs({ group = "", to, ...args }: Args): Args {
-  const command = {
-    verb: "move",
-    object: { kind: "group", name: group },
-    to: to || null,
-    mode: null,
-    deadlineS: null,
-  };
-  return { ...args, order: JSON.stringify(command), wait: "true" };
 }
 
 /**

@@ -161,17 +161,22 @@ it.each([
   expect(it.runner.running.size).toBe(0);
 });
 
+function move(to: string | null): Record<string, string> {
+  const command = { verb: "move", object: { kind: "group", name: "sql" }, to, mode: null, deadlineS: null };
+  return { order: JSON.stringify(command), wait: "true" };
+}
+
 it("moves a group to the peer of its owner, and lists groups", async () => {
   await using it = await createHarness();
   await it.module.apply(nodePolicy(), secrets);
   it.follow();
-  expect(await it.module.command("mscs.move", { group: "sql" })).toMatchObject({
+  expect(await it.module.command("mscs.order", move(null))).toMatchObject({
     code: "ok",
     message: "data/sql is online on db-2",
   });
-  expect(await it.module.command("mscs.move", { group: "sql", to: "db-2" })).toMatchObject({ code: "ok" });
+  expect(await it.module.command("mscs.order", move("db-2"))).toMatchObject({ code: "ok" });
   expect(await it.module.command("mscs.groups", {})).toMatchObject({ code: "ok", data: [{ name: "sql" }] });
-  expect(await it.module.command("mscs.move", {})).toMatchObject({ code: "bad-params" });
+  expect(await it.module.command("mscs.order", {})).toMatchObject({ code: "bad-params" });
   expect(await it.module.command("wlbs.query", {})).toMatchObject({ code: "bad-params" });
 });
 
@@ -181,7 +186,7 @@ it("refuses a move that immediate failback would undo", async () => {
   mscs.groups[0]!.failback = { allow: true, windowHours: null };
   await it.module.apply(nodePolicy(mscs), secrets);
   const before = renderXml(it.runner.live);
-  const refused = await it.module.command("mscs.move", { group: "sql", to: "db-2" });
+  const refused = await it.module.command("mscs.order", move("db-2"));
   expect(refused).toMatchObject({ code: "refused", refusal: { rule: "B-order" } });
   expect(refused.message).toContain("failback.allow");
   expect(renderXml(it.runner.live)).toBe(before);

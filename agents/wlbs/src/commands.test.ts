@@ -38,7 +38,7 @@ test("invalid commands are rejected with a message and change nothing", async ()
   using cluster = new TestCluster();
   const [first] = await pair(cluster);
   const codes = [
-    await first.module.command("mscs.move", {}),
+    await first.module.command("mscs.order", {}),
     await first.module.command("wlbs.enable", { target: "everything" }),
     await first.module.command("wlbs.enable", {}),
     await first.module.command("wlbs.drainstop", { deadlineS: "soon" }),

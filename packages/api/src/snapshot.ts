@@ -88,7 +88,7 @@ export interface StrayPolicy {
 
 /**
  * `reached`: the agent has connected to the controller at the new address. `known`: it has stored the address but not connected there.
- * `waiting`: it is offline or has not responded yet. `outdated`: agent 0.1 does not support this. `failed`: it could not store the address.
+ * `waiting`: it is offline or has not responded yet. `outdated` no longer occurs. `failed`: it could not store the address.
  */
 export interface NewController {
   state: "reached" | "known" | "waiting" | "outdated" | "failed";

@@ -3,7 +3,6 @@ import { wlbsActionVerbs, wlbsVerbs } from "@bulkhead/core/fields";
 
 const pairVerbs = [
   "mscs.groups",
-  "mscs.move",
   "mscs.order",
   "mscs.whatIf",
   "mscs.drift",
@@ -93,7 +92,6 @@ export type CommandVerb = (typeof commandVerbs)[number];
 /** The commands whose results name a stamp. */
 export const stampedVerbs: readonly CommandVerb[] = [
   ...wlbsActionVerbs.map((verb) => `wlbs.${verb}` as const),
-  "mscs.move",
   "mscs.order",
   "node.observe",
 ];

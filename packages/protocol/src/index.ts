@@ -27,7 +27,6 @@ export * from "./parse.ts";
 export * from "./parsed.ts";
 export * from "./patch-report.ts";
 export * from "./pools.ts";
-export * from "./released-reports.ts";
 export * from "./releases.ts";
 export * from "./short-reports.ts";
 export * from "./signed-commands.ts";

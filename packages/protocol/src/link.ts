@@ -49,7 +49,7 @@ const systemFacts = z.object({
   /** Epoch milliseconds, by the node's clock. */
   bootedAt: count,
   reboot: pendingReboot,
-  /** Omitted by agents up to 0.3, and if systemd-detect-virt fails. */
+  /** Omitted if systemd-detect-virt fails. */
   platform: z
     .object({
       kind: z.enum(platformKinds),
@@ -66,15 +66,15 @@ const inventoryReport = z.object({
   hostname: z.string().max(256),
   agentVersion: z.string().max(64),
   kernel: z.string().max(256),
-  /** Omitted by agents before 0.3. */
+  /** Absent from inventories that were stored before 0.3, like `cards`. */
   system: systemFacts.exactOptional(),
   /** `isDynamic` is set if the address has a lifetime, because it came from DHCP or a router advertisement. */
   addresses: rows(
     z.object({ interface: name, address, prefixLength, isDynamic: z.boolean().exactOptional() }),
   ),
-  /** The names of all NICs except `lo`, with or without an address. Older agents omit this. */
+  /** The names of all NICs except `lo`, with or without an address. */
   cards: rows(name).exactOptional(),
-  /** The agent's directory in `/opt/bulkhead/releases`. Omitted if it is too old to update itself or is installed elsewhere. */
+  /** The agent's directory in `/opt/bulkhead/releases`. Omitted if it is installed elsewhere. */
   release: name.exactOptional(),
   /** The role that the machine was last prepared for. */
   preparedAs: z.enum(machineRoleNames).exactOptional(),
@@ -150,7 +150,7 @@ const commandResult = z.object({
   message: z.string().max(65_536),
   data: z.unknown().exactOptional(),
   refusal: refusal.exactOptional(),
-  /** The stamp of the first observation that shows the effect. Absent for a query, and from agents up to 0.4. */
+  /** The stamp of the first observation that shows the effect. Absent for a query. */
   stamp: stampSchema.exactOptional(),
 });
 export type CommandResult = z.infer<typeof commandResult>;
@@ -161,11 +161,11 @@ const controllerUrl = z.url({ protocol: /^https?$/ }).max(2048);
 
 const controllerUrls = z.array(controllerUrl).max(32);
 
-/** Every message that tells an agent to do something, other than a bundle. */
+/** Every message that tells an agent to do something, other than a bundle. It is only ever sent signed, inside an `order`. */
 export const order = z.discriminatedUnion("type", [
   /**
    * The controller's addresses, in order of preference. The agent keeps its old ones until it has connected through one
-   * of these. Send this and `farewell` only to agents whose hello includes `speaker`; older agents disconnect.
+   * of these.
    */
   z.object({ type: z.literal("addresses"), controllers: controllerUrls.min(1) }),
   /** Sent before the controller disconnects a node permanently. The agent shows it and waits minutes to reconnect. */
@@ -186,16 +186,12 @@ export const toAgent = z.discriminatedUnion("type", [
     type: z.literal("welcome"),
     signature,
     now: count,
-    /** See `short-reports.ts`. */
+    /** Agents of level 1 send short reports only if this is set. */
     takesChanges: z.boolean().exactOptional(),
-    /** The same for agents up to 0.4 (`released-reports.ts`). */
-    takesShortReports: z.boolean().exactOptional(),
   }),
   z.object({ type: z.literal("bundle"), envelope: bundleEnvelope }),
   /** A signed command; see `signed-commands.ts`. */
   z.object({ type: z.literal("order"), envelope: bundleEnvelope }),
-  // Unsigned commands, only for agents whose hello lacks `wantsSignedOrders`.
-  ...order.options,
 ]);
 export type ToAgent = z.infer<typeof toAgent>;
 
@@ -228,18 +224,16 @@ export const toController = z.discriminatedUnion("type", [
     appliedGeneration: reportedGeneration,
     /** Hex SHA-256 of the applied bundle's signed bytes. Two databases may have issued the same generation. */
     appliedDigest: idText.exactOptional(),
-    /** Omitted by agent 0.1. */
+    /** Omitted with `isQuestion`. */
     speaker: speaker.exactOptional(),
-    /** The agent accepts only signed commands, so stripping this in transit gains nothing. Older agents omit it. */
+    /** A controller that was rolled back to 0.6.0 needs this to sign the command that rolls the agent back too. */
     wantsSignedOrders: z.boolean().exactOptional(),
-    /** The agent sends short reports if the welcome message allows them. */
-    sendsShortReports: z.boolean().exactOptional(),
     /**
      * The agent only wants to check that this is its controller and that it knows the node. It disconnects after the
      * welcome, and the node's existing link is unaffected.
      */
     isQuestion: z.boolean().exactOptional(),
-    /** With `isQuestion`: the agent has just been removed from its machine. Controllers up to 0.5 ignore it. */
+    /** With `isQuestion`: the agent has just been removed from its machine. */
     isUninstalled: z.boolean().exactOptional(),
   }),
   /** The agent's stored addresses, the announced ones that it could reach, and any error in saving them. */
@@ -250,7 +244,7 @@ export const toController = z.discriminatedUnion("type", [
     problem: sentence.nullable(),
   }),
   z.object({ type: z.literal("inventory"), inventory: inventoryReport }),
-  /** `stamp` is absent until the agent's first observation, and from agents up to 0.4. */
+  /** `stamp` is absent until the agent's first observation. */
   z.object({
     type: z.literal("status"),
     at: count,
@@ -278,7 +272,7 @@ export type ToController = z.infer<typeof toController>;
 /** `POST /agent/enrol`. Keys are SPKI, base64 DER. */
 export const enrollRequest = z.object({
   token: z.string().min(1).max(256),
-  /** Replaces the host name as the node's name, if the token has none. Older agents omit it. */
+  /** Replaces the host name as the node's name, if the token has none. */
   name: z
     .string()
     .max(256)

@@ -5,6 +5,7 @@ import { samplePolicy, sampleRule } from "@bulkhead/core/wlbs/testing/sample";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { frameBytesMax } from "./limits.ts";
+import { order } from "./link.ts";
 import {
   parseBundlePayload,
   parseEnrollRequest,
@@ -14,6 +15,7 @@ import {
   parseToAgent,
   parseToController,
 } from "./parse.ts";
+import { readValue } from "./read.ts";
 import {
   sampleInventory,
   samplePayload,
@@ -46,20 +48,24 @@ describe("every message", () => {
   });
 });
 
-/** Nodes still have these on disk, and released agents still send them. */
-describe("a message from version 0.1.0", () => {
+/** The messages are those of 0.6.0, whose agents still connect. The bundles are those of 0.1.0, which nodes can still have on disk. */
+describe("a released message", () => {
   const lines = (file: string): string[] =>
     readFileSync(new URL(`testdata/${file}.ndjson`, import.meta.url), "utf8")
       .trim()
       .split("\n");
 
   it.each(lines("released-to-agent"))("to an agent is parsed: %.60s", (line) => {
-    expect(parseToAgent(line)).toMatchObject({ ok: true });
+    const frame = parseToAgent(line);
+    expect(frame).toMatchObject({ ok: true });
+    if (frame.ok && frame.value.type === "order")
+      expect(order.safeParse(JSON.parse(atob(frame.value.envelope.payload)).order).success).toBe(true);
   });
 
   it.each(lines("released-to-controller"))("to the controller is parsed: %.60s", (line) => {
-    const frame = parseToController(line);
-    expect(frame.ok && canonicalJson(frame.value)).toBe(line);
+    const unused = ["understands", "sendsShortReports"];
+    const value: unknown = JSON.parse(line, (key, member) => (unused.includes(key) ? undefined : member));
+    expect(parseToController(line)).toEqual({ ok: true, value });
   });
 
   it.each(lines("released-bundles"))("in a bundle is parsed unchanged: %.60s", (line) => {
@@ -89,7 +95,11 @@ describe("rejects", () => {
   it("an unknown enum value, which once crashed a peer's server", () => {
     refusedAs(parseToController('{"type":"inventory","inventory":{"servicesSeen":["mars"]}}'), /inventory/);
     refusedAs(parseToController('{"type":"__proto__"}'), /type/);
-    refusedAs(parseToAgent('{"type":"command","id":"1","verb":"rm","args":{}}'), /verb/);
+    refusedAs(readValue({ type: "command", id: "1", verb: "rm", args: {} }, order, "command"), /verb/);
+  });
+
+  it("a command that is not signed", () => {
+    refusedAs(parseToAgent('{"type":"command","id":"1","verb":"wlbs.stop","args":{}}'), /type/);
   });
 
   it("a bundle with a field that this version does not know", () => {

@@ -1,5 +1,5 @@
 /**
- * A host's report is up to 12 kB, and in steady state only a few of its numbers change. If the controller's welcome allows it, the agent
+ * A host's report is up to 12 kB, and in steady state only a few of its numbers change. The agent
  * sends just those: `{"type":"changes","at":1700000000000,"positions":[17,23],"values":[4,0.5]}`. A position counts the numbers and
  * strings in this link's last full report, so the controller needs only the newest short one.
  */
@@ -16,10 +16,8 @@ export interface ShortReport {
 
 export const isStatus = (text: string): boolean => text.startsWith('{"type":"status"');
 
-export const numberPattern = /[\d.]+/g;
-
 /** Makes strings equal that differ only in numbers, such as an age or a count. */
-export const maskNumbers = (text: string): string => text.replace(numberPattern, "0");
+export const maskNumbers = (text: string): string => text.replace(/[\d.]+/g, "0");
 
 /** Replaces each number and string in place, in the order of their positions. */
 function replaceValues(data: object, replace: (value: Value) => unknown): object {

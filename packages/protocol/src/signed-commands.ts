@@ -23,21 +23,15 @@ const signedCommand = z.object({
   order,
 });
 
-export function isLinkCommand(frame: ToAgent): frame is LinkCommand {
-  return order.options.some(({ shape }) => shape.type.value === frame.type);
-}
-
-/** Signs a message if it is a command, and returns any other message unchanged. */
-export type CommandSigner = (frame: ToAgent) => ToAgent;
+export type CommandSigner = (command: LinkCommand) => ToAgent;
 export type CommandVerifier = (envelope: BundleEnvelope) => Parsed<LinkCommand>;
 
 /** Creates the controller's signer for one connection. */
 export function createCommandSigner(handshake: Handshake, signingKey: KeyObject): CommandSigner {
   let number = 0;
-  return (frame) => {
-    if (!isLinkCommand(frame)) return frame;
+  return (command) => {
     number += 1;
-    const text = JSON.stringify({ purpose, ...handshake, number, order: frame });
+    const text = JSON.stringify({ purpose, ...handshake, number, order: command });
     return { type: "order", envelope: signText(text, signingKey) };
   };
 }

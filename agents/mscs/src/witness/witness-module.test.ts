@@ -73,5 +73,5 @@ it("names the package that is missing", async () => {
 
 it("rejects other commands", async () => {
   await using it = await bench();
-  expect(await it.half.command("mscs.move", {})).toMatchObject({ code: "bad-params" });
+  expect(await it.half.command("mscs.order", {})).toMatchObject({ code: "bad-params" });
 });

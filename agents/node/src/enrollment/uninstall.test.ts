@@ -42,6 +42,22 @@ it("with --force, leaves the cluster and then removes everything", async () => {
   expect(files()).toEqual([]);
 });
 
+it("starts the agent again if a later step fails", async () => {
+  await servingNode();
+  const verbs: (string | undefined)[] = [];
+  mkdirSync(join(fixture.root, "etc/bulkhead-postgresql"), { recursive: true });
+  const result = await uninstall({
+    paths: fixture.paths,
+    isForced: true,
+    loadModule: async (service) => fixture.serviceModule.create(service),
+    loadDatabases: () => Promise.reject(new Error("no such file")),
+    systemctl: async (verb) => String(verbs.push(verb)),
+  });
+  expect(result).toMatchObject({ ok: false, problem: expect.stringContaining("units that take backups") });
+  expect(verbs).toEqual(["stop", "start"]);
+  expect(existsSync(fixture.paths.identity)).toBe(true);
+});
+
 it.each(["server.yaml", "backup-passphrase"])(
   "keeps the %s of a controller on the same machine",
   async (file) => {

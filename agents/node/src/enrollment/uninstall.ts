@@ -26,14 +26,16 @@ export interface UninstallOptions {
   loadModule: LoadModule;
   /** Omitted in tests that need no database. */
   loadDatabases?: LoadDatabases;
+  systemctl?: (...args: string[]) => Promise<string>;
 }
 
-/** Returns the removed paths, or the reason why nothing was removed. */
+/** Returns the removed paths, or the reason why the agent stays. */
 export async function uninstall({
   paths,
   isForced,
   loadModule,
   loadDatabases,
+  systemctl = (...args) => systemctlIn(paths, ...args),
 }: UninstallOptions): Promise<Parsed<string[]>> {
   const held = assignedService(paths);
   if (held !== null && !isForced)
@@ -45,25 +47,26 @@ export async function uninstall({
     return unreadable(
       `This machine still takes the backups of ${backedUp}. Name another machine in the fleet file, apply the change, and run this again. If there is no controller, run "bulkhead-agent uninstall --force". The stored backups are kept.`,
     );
-  await systemctl(paths, "stop", unit);
+  await systemctl("stop", unit);
+  let step = "leave the cluster";
+  let frontUnits: string[];
   try {
     if (held !== null) await release(held.service, { paths, loadModule });
-  } catch (error) {
-    await systemctl(paths, "start", unit);
-    return unreadable(`This machine cannot leave its cluster: ${errorText(error)}. Nothing was removed.`);
-  }
-  try {
+    step = "remove the units that take backups";
     if (loadDatabases) await removeBackupUnits(paths, loadDatabases);
+    step = "remove the units of a front host";
+    frontUnits = await removeFrontUnits(paths, systemctl);
   } catch (error) {
+    // The agent still has its identity and its policy, so it restores whatever was removed.
+    await systemctl("start", unit);
     return unreadable(
-      `Cannot remove the units that take backups: ${errorText(error)}. Fix that, and run this again.`,
+      `Cannot ${step}: ${errorText(error)}. The agent is running again. Fix that, and run this again.`,
     );
   }
-  await systemctl(paths, "disable", unit);
-  const frontUnits = await removeFrontUnits(paths, (...args) => systemctl(paths, ...args));
+  await systemctl("disable", unit);
   const gone = installedPaths(paths).filter((path) => existsSync(path));
   for (const path of gone) rmSync(path, { recursive: true, force: true });
-  await systemctl(paths, "daemon-reload");
+  await systemctl("daemon-reload");
   return parsed([...frontUnits, ...removeNeedrestartSettings(paths.root), ...gone]);
 }
 
@@ -161,6 +164,6 @@ function resourceAgentPaths(root: string): string[] {
 }
 
 /** Ignores failures, because a partial installation may have no unit. Skips systemd under BULKHEAD_ROOT. */
-async function systemctl({ root }: NodePaths, ...args: string[]): Promise<string> {
+async function systemctlIn({ root }: NodePaths, ...args: string[]): Promise<string> {
   return root === "/" ? runSystemctl(...args).catch(() => "") : "";
 }

@@ -11,7 +11,6 @@ import {
   type CommandVerifier,
   createCommandVerifier,
   type Handshake,
-  isLinkCommand,
   type LinkCommand,
   newNonce,
   type Parsed,
@@ -83,7 +82,7 @@ type Stage =
   | { name: "closed" }
   | { name: "open" }
   | { name: "proving"; handshake: Handshake }
-  | { name: "ready"; openOrder: CommandVerifier; reports: ReportShortener | null };
+  | { name: "ready"; openOrder: CommandVerifier; reports: ReportShortener };
 
 export class LinkSession {
   readonly #options: LinkSessionOptions;
@@ -135,7 +134,7 @@ export class LinkSession {
       this.#lastShortened = problem;
       log.warn({ type: frame.type, problem }, "shortened outgoing message");
     }
-    return text === null || this.#client.send(this.#stage.reports?.shorten(text) ?? text);
+    return text === null || this.#client.send(this.#stage.reports.shorten(text));
   }
 
   async close(): Promise<void> {
@@ -176,20 +175,19 @@ export class LinkSession {
       ...hello,
       ...applied(),
       wantsSignedOrders: true,
-      sendsShortReports: true,
       speaker: { ...speaker, address, controller: this.controller },
     };
     this.#client.send(JSON.stringify(message));
   }
 
-  #welcome(handshake: Handshake, { signature, takesChanges }: Extract<ToAgent, { type: "welcome" }>): void {
+  #welcome(handshake: Handshake, { signature }: Extract<ToAgent, { type: "welcome" }>): void {
     if (!verifyWelcome(handshake, signature, this.#options.identity.controllerKey))
       return this.#drop("the controller failed to authenticate");
     this.#cancelTimeout();
     this.#stage = {
       name: "ready",
       openOrder: createCommandVerifier(handshake, this.#options.identity.controllerKey),
-      reports: takesChanges ? new ReportShortener() : null,
+      reports: new ReportShortener(),
     };
     this.#options.onReady();
   }
@@ -197,7 +195,7 @@ export class LinkSession {
   #dispatch(frame: ToAgent, openOrder: CommandVerifier): void {
     if (frame.type === "bundle") this.#options.onBundle(frame.envelope);
     else if (frame.type === "order") this.#handleOrder(openOrder(frame.envelope));
-    else this.#drop(`"${frame.type}" is ${isLinkCommand(frame) ? "not signed" : "unexpected"}`);
+    else this.#drop(`"${frame.type}" is unexpected`);
   }
 
   #handleOrder(opened: Parsed<LinkCommand>): void {

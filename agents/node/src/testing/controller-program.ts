@@ -13,7 +13,7 @@ const secrets = { heartbeatKeys: [{ id: 1, key: Buffer.alloc(32, 7).toString("ba
 const print = (message: object): void => void process.stdout.write(`${JSON.stringify(message)}\n`);
 
 const controller = new FakeController();
-controller.takesChanges = true;
+controller.skipsChanges = true;
 await controller.start();
 print({ event: "ready", url: controller.url, token: controller.token(node) });
 await controller.frame("status");

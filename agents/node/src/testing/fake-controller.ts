@@ -14,7 +14,9 @@ import {
   type EnrollRequest,
   formatToken,
   generateKey,
+  isStatus,
   keyFingerprint,
+  type LinkCommand,
   newNonce,
   newTokenSecret,
   parseEnrollRequest,
@@ -56,10 +58,12 @@ export class FakeController {
   readonly refusals = new Map<string, string>();
   /** Responds to enrollment requests with an oversized body. */
   isOversized = false;
-  /** Whether the agent may send short reports, which are not recorded. */
-  takesChanges = false;
+  /** Ignores short reports instead of expanding them. */
+  skipsChanges = false;
   /** Signs commands for the current connection. */
-  sign: CommandSigner = (frame) => frame;
+  sign: CommandSigner = () => {
+    throw new Error("no agent has connected");
+  };
   #connection: LinkConnection | null = null;
   #server: Server = createServer();
   #links = createLinkServer({ path: "/agent/link", onConnection: (connection) => this.#accept(connection) });
@@ -127,8 +131,9 @@ export class FakeController {
     );
   }
 
-  send(frame: ToAgent): void {
-    if (!this.#connection?.send(JSON.stringify(this.sign(frame)))) throw new Error("not connected");
+  send(frame: ToAgent | LinkCommand): void {
+    if (!this.#connection?.send(JSON.stringify(isCommand(frame) ? this.sign(frame) : frame)))
+      throw new Error("not connected");
   }
 
   sendText(text: string): void {
@@ -176,10 +181,13 @@ export class FakeController {
 
   #accept(connection: LinkConnection): void {
     const challenge = newNonce();
+    let lastFull = "";
     connection.onClose = () => undefined;
     connection.onFrame = (text) => {
-      if (this.takesChanges && readShortReport(text)) return;
-      const frame = parseToController(text);
+      const short = readShortReport(text);
+      if (short && this.skipsChanges) return;
+      if (isStatus(text)) lastFull = text;
+      const frame = parseToController(short ? short.expand(lastFull) : text);
       if (!frame.ok) throw new Error(`the agent sent an invalid message: ${frame.problem}`);
       this.frames.push(frame.value);
       if (frame.value.type === "hello") this.#greet(connection, challenge, frame.value);
@@ -195,12 +203,11 @@ export class FakeController {
       type: "welcome",
       signature: signWelcome(handshake, this.welcomeKey),
       now: 1,
-      ...(this.takesChanges && { takesChanges: true }),
     };
     connection.send(JSON.stringify(welcome));
     if (hello.isQuestion) return;
     this.#connection = connection;
-    if (hello.wantsSignedOrders) this.sign = createCommandSigner(handshake, this.signingKey);
+    this.sign = createCommandSigner(handshake, this.signingKey);
   }
 
   #seal(secrets: BundleSecrets, binding: { node: string; generation: number }): string {
@@ -209,6 +216,9 @@ export class FakeController {
     return sealSecrets(secrets, key.value, binding);
   }
 }
+
+const isCommand = (frame: ToAgent | LinkCommand): frame is LinkCommand =>
+  ["command", "addresses", "farewell"].includes(frame.type);
 
 /** Records the calls to a service module, in order. The next `apply` throws `fail`, if set. */
 export class ModuleRecorder {

@@ -17,10 +17,9 @@ import {
   type EnrollResponse,
   generateKey,
   type InventoryReport,
-  isLinkCommand,
+  type LinkCommand,
   newNonce,
   openSecrets,
-  type Parsed,
   parseEnrollResponse,
   parseToAgent,
   publicKeyText,
@@ -45,7 +44,7 @@ export interface FakeAgentOptions {
   statusEveryMs?: number;
 }
 
-export type Command = Extract<ToAgent, { type: "command" }>;
+export type Command = Extract<LinkCommand, { type: "command" }>;
 
 const quick = { timing: { backoffMs: 20, backoffMsMax: 100 }, statusEveryMs: 200 };
 
@@ -65,8 +64,6 @@ export class FakeAgent {
   generation = 0;
   /** The bundle that it runs. */
   envelope: BundleEnvelope | null = null;
-  /** False imitates agent 0.1, which reports only its bundle's generation. */
-  tellsBundle = true;
   servicesSeen: Service[] = [];
   /** Null imitates agent 0.6.0. */
   level: number | null = currentAgentLevel;
@@ -80,7 +77,7 @@ export class FakeAgent {
   takesPolls = false;
   isWelcome = false;
   /** The machine details in its hello; null imitates agent 0.1. */
-  speaker: AgentIdentity | null = null;
+  speaker: AgentIdentity | null;
   /** Its next connection only says that it was removed. */
   isUninstalled = false;
   /** The farewell refusals received from the controller. */
@@ -105,7 +102,9 @@ export class FakeAgent {
     this.#options = options;
     this.signingKey = keys?.signingKey ?? generateKey("ed25519");
     this.sealingKey = keys?.sealingKey ?? generateKey("x25519");
-    this.baseUrl = options.baseUrl;
+    const { baseUrl, machineId, address } = options;
+    this.baseUrl = baseUrl;
+    this.speaker = { instance: newNonce(), machineId, hostname: "machine", address, controller: baseUrl };
   }
 
   get status(): StatusReport {
@@ -123,7 +122,7 @@ export class FakeAgent {
     return {
       machineId,
       hostname: this.name || "machine",
-      agentVersion: "0.1.0-test",
+      agentVersion: "0.6.0-test",
       kernel: "6.18",
       addresses: [{ interface: "eth0", address, prefixLength: 24 }],
       servicesSeen: this.servicesSeen,
@@ -222,29 +221,31 @@ export class FakeAgent {
 
   #receive(text: string): void {
     const frame = parseToAgent(text);
-    if (frame.ok && this.speaker && isLinkCommand(frame.value)) throw new Error("a command is not signed");
-    this.#take(frame);
-  }
-
-  #take(frame: Parsed<ToAgent>): void {
     if (!frame.ok) throw new Error(frame.problem);
     switch (frame.value.type) {
       case "challenge":
         return this.#hello(frame.value.nonce);
       case "welcome":
-        this.#reports = this.speaker && frame.value.takesChanges ? new ReportShortener() : null;
+        this.#reports = frame.value.takesChanges ? new ReportShortener() : null;
         return this.#welcome(frame.value.signature);
       case "bundle":
         return this.#bundle(frame.value);
-      case "order":
-        if (!this.#openOrder) throw new Error("agent 0.1 cannot read a signed command");
-        return this.#take(this.#openOrder(frame.value.envelope));
+      case "order": {
+        const opened = this.#openOrder?.(frame.value.envelope);
+        if (!opened?.ok) throw new Error("a command is not valid");
+        return this.#obey(opened.value);
+      }
+    }
+  }
+
+  #obey(order: LinkCommand): void {
+    switch (order.type) {
       case "command":
-        return this.#command(frame.value);
+        return this.#command(order);
       case "farewell":
-        return void this.farewells.push(frame.value.refusal);
+        return void this.farewells.push(order.refusal);
       case "addresses": {
-        const { controllers } = frame.value;
+        const { controllers } = order;
         this.controllers = controllers;
         if (this.followsAddresses) this.#link?.setUrls(controllers.map(linkUrl));
         const reached = controllers.filter((url) => this.reached.includes(url));
@@ -258,7 +259,7 @@ export class FakeAgent {
       return this.send({ type: "commandResult", id: command.id, result: { code: "ok", message: "" } });
     this.commands.push(command);
     const bundle = { code: "ok", message: "", data: this.envelope } as const;
-    const isAsked = this.tellsBundle && command.verb === "node.bundle";
+    const isAsked = command.verb === "node.bundle";
     const result = isAsked ? bundle : this.answer(command);
     if (result) this.send({ type: "commandResult", id: command.id, result });
   }
@@ -276,8 +277,8 @@ export class FakeAgent {
       ...(this.level !== null && { level: this.level }),
       appliedGeneration: this.generation,
       ...(this.isUninstalled && { isQuestion: true, isUninstalled: true }),
-      ...(this.tellsBundle && this.envelope ? { appliedDigest: bundleDigest(this.envelope) } : {}),
-      ...(this.speaker ? { speaker: this.speaker, wantsSignedOrders: true, sendsShortReports: true } : {}),
+      ...(this.envelope ? { appliedDigest: bundleDigest(this.envelope) } : {}),
+      ...(this.speaker && { speaker: this.speaker }),
     });
   }
 
@@ -286,7 +287,7 @@ export class FakeAgent {
     if (!this.#controllerKey || !verifyWelcome(handshake, signature, this.#controllerKey)) {
       throw new Error("the controller failed to authenticate");
     }
-    this.#openOrder = this.speaker ? createCommandVerifier(handshake, this.#controllerKey) : null;
+    this.#openOrder = createCommandVerifier(handshake, this.#controllerKey);
     this.isWelcome = true;
     this.reportInventory();
     this.report();

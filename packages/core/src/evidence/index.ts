@@ -1,3 +1,2 @@
 /** Which reports show the effect of a result. See docs/internals/evidence.md. */
-export { releasedLagMs, releasedObservationMs } from "./released-agents.ts";
 export { covers, type Depth, type Stamp, unconfirmedText } from "./stamp.ts";

@@ -12,3 +12,8 @@
 export const currentAgentLevel = 2;
 
 export const oldestAgentLevel = 1;
+
+/** Whether this is a release before 0.6.0, which the controller refuses. Those have no level. */
+export function isUnsupportedAgent(version: string): boolean {
+  return /^0\.[0-5]\./.test(version);
+}

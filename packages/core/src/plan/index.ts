@@ -9,7 +9,7 @@ export {
   type PolicyChange,
   type SideEffect,
 } from "./changes/side-effects.ts";
-export { neededAgentLevels } from "./checks/agent-checks.ts";
+export { canReadPolicy } from "./checks/agent-checks.ts";
 export { checkPlacement, isBlocking } from "./checks/guard.ts";
 export { clustersOf, clustersOfNode, isInClusters, pairsOf } from "./clusters.ts";
 export { withoutEmptyGroups } from "./empty-groups.ts";

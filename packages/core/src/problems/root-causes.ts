@@ -27,6 +27,7 @@ const explanations: readonly Explanation[] = [
       "policy-refused",
     ],
   },
+  { causes: ["agent-unsupported"], effects: ["member-not-reporting", "host-not-reporting"] },
   { causes: ["node-uninstalled"], effects: ["member-not-reporting", "host-not-reporting", "host-lost"] },
   { causes: ["fence-failed", "node-unclean", "not-protected"], effects: ["member-not-reporting"] },
   {

@@ -210,12 +210,8 @@ const refusal = {
 export const sampleToAgent: ToAgent[] = [
   { type: "challenge", nonce: "bm9uY2U" },
   { type: "welcome", signature, now: 1_790_000_000_000 },
-  { type: "addresses", controllers: ["https://new.example.com", "http://192.0.2.9:7700"] },
-  { type: "farewell", refusal },
   { type: "bundle", envelope: { payload: "e30=", signature, keyId: "AAAAAAAAAAAAAAAAAAAAAA" } },
-  { type: "command", id: "c-1", verb: "mscs.move", args: { group: "sql", to: "db-2" } },
-  { type: "command", id: "c-2", verb: "wlbs.disable", args: { target: "[2001:db8::100]:80" } },
-  { type: "command", id: "c-3", verb: "wlbs.drainstop", args: { deadlineS: "60" } },
+  { type: "order", envelope: { payload: "e30=", signature, keyId: "AAAAAAAAAAAAAAAAAAAAAA" } },
 ];
 
 export const sampleToController: ToController[] = [

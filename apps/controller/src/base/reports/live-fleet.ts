@@ -15,9 +15,8 @@ export const staleAfterMs = 4_000;
 /** A node's result, as it arrived. `receipts.ts` compares it with later reports. */
 export interface Receipt {
   node: string;
-  /** Null if the agent stamps nothing. The other fields are then used instead. */
+  /** Null if the result has none, as after a timeout. The other fields are then used instead. */
   stamp: Stamp | null;
-  at: number;
   /** How many of the node's reports don't show it. */
   reports: number;
   /** The ID of the operation that has ended. */
@@ -137,7 +136,7 @@ export class LiveFleet {
 
   /** Call it as soon as a result has arrived. */
   receipt(node: string, { stamp }: { stamp?: Stamp } = {}): Receipt {
-    return { node, stamp: stamp ?? null, at: this.#clock.nowMs(), reports: this.get(node)?.reports ?? 0 };
+    return { node, stamp: stamp ?? null, reports: this.get(node)?.reports ?? 0 };
   }
 
   answeredBundle(name: string, result: { stamp?: Stamp } = {}): void {

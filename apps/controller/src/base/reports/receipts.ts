@@ -4,35 +4,33 @@ import { compareEpochs } from "@bulkhead/core/mscs";
 import { statusEpoch } from "@bulkhead/protocol";
 import type { LiveFleet, LiveNode, Receipt } from "./live-fleet.ts";
 
-/** Whether the node's own report shows the result. `releasedLagMs` applies only to a result without a stamp. */
-export function isShown(entry: LiveNode | null, receipt: Receipt, releasedLagMs = 0): boolean {
+/** Whether the node's own report shows the result. For a result without a stamp, such as a timeout, any later report does. */
+export function isShown(entry: LiveNode | null, receipt: Receipt): boolean {
   if (!entry) return false;
   if (receipt.stamp) return covers(entry.stamp, receipt.stamp);
   const operations = entry.status?.service === "mscs" ? entry.status.mscs.acts : [];
   return (
     entry.reports > receipt.reports &&
-    (entry.statusAt ?? 0) >= receipt.at + releasedLagMs &&
     !operations.some(({ id, endedAt }) => id === receipt.operation && endedAt === null)
   );
 }
 
 /** The node's report predates its response to its latest bundle, so it does not reflect that policy. */
-export function isStatusOutdated(entry: LiveNode | null, releasedLagMs = 0): boolean {
-  return entry?.bundleReceipt ? !isShown(entry, entry.bundleReceipt, releasedLagMs) : false;
+export function isStatusOutdated(entry: LiveNode | null): boolean {
+  return entry?.bundleReceipt ? !isShown(entry, entry.bundleReceipt) : false;
 }
 
 /** For a result that is in the node's latest report, or that this report already shows. */
 export function receiptOfReport(live: LiveFleet, node: string): Receipt {
-  const { stamp, status, statusAt, reports = 0 } = live.get(node) ?? {};
+  const { stamp, status, reports = 0 } = live.get(node) ?? {};
   return {
     node,
     stamp: stamp && status ? { ...stamp, epoch: statusEpoch(status) } : null,
-    at: statusAt ?? 0,
     reports: reports - 1,
   };
 }
 
-/** The node's current partners that stamp their reports, and have not reported this epoch yet. */
+/** The node's current partners that have not reported this epoch yet. */
 export function peersBehind(
   live: LiveFleet,
   { node, epoch }: { node: string; epoch: string | null },

@@ -4,7 +4,6 @@
  */
 
 import type { WatchResult } from "@bulkhead/core/deployments";
-import { releasedLagMs } from "@bulkhead/core/evidence";
 import { getOwn, type Message, paragraph, verbatim } from "@bulkhead/core/fleet";
 import { isInClusters, isWallRule } from "@bulkhead/core/plan";
 import { outsideVerdictMaxMs, serviceId } from "@bulkhead/core/services";
@@ -163,12 +162,9 @@ export class LaneRun {
     const nodes = waves
       .flatMap(({ service, nodes }) => (service === "wlbs" || service === "mscs" ? nodes : []))
       .filter((node) => !this.#isWallUpdate(node) && live.isFresh(live.get(node), clock.nowMs()));
-    const lagMs = this.#watch.observable().length > 0 ? releasedLagMs.policySwitch : releasedLagMs.result;
     const results = new Map<string, Confirmation>();
     for (const node of nodes)
-      void confirmations
-        .confirm(receiptOfReport(live, node), lagMs)
-        .then((result) => results.set(node, result));
+      void confirmations.confirm(receiptOfReport(live, node)).then((result) => results.set(node, result));
     await this.#waitFor(() => nodes.filter((node) => !results.has(node)), "report", 2 * confirmWithinMs);
     const missing = [...results.values()].flatMap((result) => (result.state === "done" ? [] : result.node));
     return missing.length === 0 ? null : failed(say("unconfirmed", [...new Set(missing)]));

@@ -1,6 +1,5 @@
 /** Asks core whether a service works, under the policy that a node runs. During a rollout, that is not the active plan's. */
 import type { Observation } from "@bulkhead/core/deployments";
-import { releasedLagMs } from "@bulkhead/core/evidence";
 import { render, verbatim } from "@bulkhead/core/fleet";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import type { NodePolicy } from "@bulkhead/core/plan";
@@ -104,10 +103,9 @@ function observeGroup({ live, now }: ReportSource, policy: MscsPolicy, name: str
   const verdict = judgeGroup(policy, group, evidence);
   const resources = evidence.view?.groups.find((each) => each.name === name)?.resources;
   const seen = groupState(verdict, resources?.length);
-  const lagMs = seen === "deferred" ? releasedLagMs.newGroup : releasedLagMs.result;
   const isOutdated = policy.nodes
     .map(({ node }) => live.get(node))
-    .some((entry) => live.isFresh(entry, now) && isStatusOutdated(entry, lagMs));
+    .some((entry) => live.isFresh(entry, now) && isStatusOutdated(entry));
   const state = isOutdated && seen !== "silent" ? "outdated" : seen;
   const best = state === "silent" ? null : bestView(nodeReports(policy, live, now));
   const at = best ? best.at - delayMs(live.get(best.from)) : now;

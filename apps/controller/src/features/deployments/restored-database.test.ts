@@ -72,24 +72,3 @@ it("reports the nodes as drifted, shows the differences, and plans and deploys t
   expect(nodes.find(({ node }) => node === "web-1")?.generation).toBe(9);
   expect((await story.snapshot()).nodes.flatMap(({ stray }) => stray ?? [])).toEqual([]);
 });
-
-it("sends a reconnecting 0.1 agent its policy, although it runs another with the same generation", async () => {
-  const { rig } = story;
-  for (const agent of story.agents.values()) agent.tellsBundle = false;
-  await restoreBefore([81], ["web-3"]);
-  expect((await story.snapshot()).nodes.find(({ name }) => name === "web-1")?.stray).toEqual({
-    generation: 10,
-    issuedAt: null,
-    differences: null,
-  });
-  const { nodes } = await rig.deploy(fleetYaml().replace("ports: 80", "ports: 82"));
-  expect(nodes.flatMap(({ node, generation }) => (node === "web-3" ? generation : []))).toEqual([10]);
-  const late = story.agent("web-3");
-  expect(late.generation).toBe(10);
-  late.connect();
-  await eventually(() => expect(late.generation).toBe(11));
-  expect(late.bundles.at(-1)?.policy).toMatchObject({ wlbs: { rules: [{ startPort: 82 }] } });
-  await eventually(async () =>
-    expect((await story.snapshot()).nodes.flatMap(({ stray }) => stray ?? [])).toEqual([]),
-  );
-});

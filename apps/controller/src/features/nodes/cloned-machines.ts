@@ -1,5 +1,7 @@
 /** Tracks cloned machines that share one node identity. Each such node gets one problem that names both machines. */
+
 import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
+import type { InventoryReport } from "@bulkhead/protocol";
 
 /** The details by which an admin can locate a machine. */
 export interface MachineFacts {
@@ -16,7 +18,7 @@ export interface ClonePair {
   other: MachineFacts;
 }
 
-/** Refused agents retry after five minutes, and older agents after ten seconds. */
+/** Refused agents retry after five minutes. */
 const seenWithinMs = 330_000;
 
 export class CloneTracker {
@@ -64,4 +66,17 @@ export function cloneRefusal({ node, kept, other }: ClonePair): Refusal {
 
 function machineText({ hostname, addresses, machineId }: MachineFacts): string {
   return `${hostname} (${[...addresses, `machine-id ${machineId}`].join(", ")})`;
+}
+
+/** `shared` holds virtual IPs and group addresses. Like link-local and loopback addresses, they don't help to find a machine. */
+export function machineOf(
+  { machineId, hostname, address = "" }: { machineId: string; hostname: string; address?: string },
+  inventory: InventoryReport | null | undefined,
+  shared: ReadonlySet<string>,
+): MachineFacts {
+  const all = new Set([address, ...(inventory?.addresses ?? []).map((one) => one.address)]);
+  const addresses = [...all].filter(
+    (one) => one !== "" && !/^(fe80:|127\.|::1$)/.test(one) && !shared.has(one),
+  );
+  return { machineId, hostname, addresses };
 }

@@ -1,5 +1,5 @@
 /** The one place that turns a node's result into "done". See docs/internals/evidence.md. */
-import { type Depth, releasedLagMs, releasedObservationMs } from "@bulkhead/core/evidence";
+import type { Depth } from "@bulkhead/core/evidence";
 import { compareConfigurationEpochs } from "@bulkhead/core/mscs";
 import { slowestDetectionMs } from "@bulkhead/core/probes";
 import type { Base } from "../../base/feature.ts";
@@ -33,15 +33,15 @@ export class Confirmations {
    * Done once the node has reported the result's stamp, and its partners the same epoch. Every reader judges the latest reports first,
    * so nothing that is read afterward can predate the result.
    */
-  confirm(receipt: Receipt, releasedMs: number = releasedLagMs.result): Promise<Confirmation> {
+  confirm(receipt: Receipt): Promise<Confirmation> {
     const { live, clock, feed } = this.#options;
-    const deadline = clock.monotonicMs() + confirmWithinMs + (receipt.stamp ? 0 : releasedMs);
+    const deadline = clock.monotonicMs() + confirmWithinMs;
     const asked = new Map<string, Receipt | null>();
     let [awaited, epoch] = [receipt.node, receipt.stamp?.epoch ?? null];
     let isOwnShown = false;
     const missing = (): string | undefined => {
       const entry = live.get(receipt.node);
-      isOwnShown ||= isShown(entry, receipt, releasedMs);
+      isOwnShown ||= isShown(entry, receipt);
       if (!isOwnShown) return receipt.node;
       if (!receipt.stamp) return undefined;
       epoch ??= entry?.stamp?.epoch ?? null;
@@ -64,9 +64,7 @@ export class Confirmations {
 
   /** Confirms that the node has looked again, for a change that no result of its own covers. */
   async observe(node: string, depth: Depth): Promise<Confirmation> {
-    const { live, fleetCache } = this.#options;
-    const policy = fleetCache.policyOf(node);
-    if (!live.get(node)?.stamp) return this.confirm(live.receipt(node), releasedObservationMs(policy, depth));
+    const policy = this.#options.fleetCache.policyOf(node);
     // A verdict can take an attempt that has just been missed, and then `fall` or `rise` more.
     const probesMs =
       policy?.service === "wlbs" && depth === "health" ? 3 * slowestDetectionMs(policy.wlbs.rules) : 0;

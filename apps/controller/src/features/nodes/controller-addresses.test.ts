@@ -13,7 +13,7 @@ it("tells the first nodes of a rush at once, and each of the others once when it
   for (const number of nodes)
     addresses.connected(`web-${number}`, {
       speaker: {},
-      send: () => told.push(number),
+      command: () => told.push(number),
     } as unknown as LinkSession);
   addresses.remind();
   expect(told).toEqual(nodes.slice(0, 20));

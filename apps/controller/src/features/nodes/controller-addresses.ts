@@ -1,6 +1,6 @@
 /**
  * Announces the controller's new addresses to agents before it moves, and tracks their responses. The announcement is repeated until an
- * agent has reached the new address. Standbys' addresses are announced the same way. Agent 0.1 does not support this.
+ * agent has reached the new address. Standbys' addresses are announced the same way.
  */
 import type { ControllerView, NewController } from "@bulkhead/api";
 import type { Db } from "@bulkhead/db";
@@ -118,8 +118,7 @@ export class ControllerAddresses {
   view(node: string): NewController | undefined {
     if (this.#urls.length === 0) return undefined;
     const { session = null, answer = null } = this.#nodes.get(node) ?? {};
-    if (session && session.speaker === null) return outdated;
-    const isThere = session?.speaker !== undefined && this.#urls.includes(session?.speaker?.controller ?? "");
+    const isThere = session !== null && this.#urls.includes(session.speaker.controller);
     if (isThere || answer?.reached.some((url) => this.#urls.includes(url))) return reached;
     if (answer?.problem) return { state: "failed", text: answer.problem };
     if (answer) return known;
@@ -129,8 +128,8 @@ export class ControllerAddresses {
   #ask(told: Announcement): void {
     told.askedMs = this.#clock.monotonicMs();
     const all = new Set([...this.#urls, ...this.#peers.map(({ publicUrl }) => publicUrl)]);
-    if (all.size > 0 && told.session?.speaker)
-      told.session.send({ type: "addresses", controllers: [...all].slice(0, addressesMax) });
+    if (all.size > 0)
+      told.session?.command({ type: "addresses", controllers: [...all].slice(0, addressesMax) });
   }
 }
 
@@ -154,8 +153,4 @@ const unanswered: NewController = {
 const offline: NewController = {
   state: "waiting",
   text: "It is offline and gets the new address when it connects.",
-};
-const outdated: NewController = {
-  state: "outdated",
-  text: "Its agent is too old to receive a new address. Run the install command on it again, using the new address.",
 };

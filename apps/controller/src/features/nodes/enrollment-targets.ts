@@ -6,8 +6,8 @@ import type { NodeRow } from "@bulkhead/db";
 import type { FleetCache } from "../../base/fleet-cache.ts";
 import { lastInventory } from "../../base/reports/last-inventory.ts";
 import type { LiveFleet } from "../../base/reports/live-fleet.ts";
+import { machineOf } from "./cloned-machines.ts";
 import type { AgentHub } from "./links/hub.ts";
-import { machineOf } from "./links/link-machines.ts";
 
 export interface EnrollmentTarget {
   /** Null if no node has the name. */
@@ -60,7 +60,9 @@ function seenText({ name, lastSeenAt }: NodeRow, { live, clock }: FleetState): s
 
 /** For example "db-2 at 192.0.2.12". */
 function machineText(row: NodeRow, { live, fleetCache }: FleetState): string {
-  const { hostname, addresses } = machineOf(null, lastInventory(row, live), fleetCache.sharedAddresses);
+  const inventory = lastInventory(row, live);
+  if (!inventory) return "a machine";
+  const { hostname, addresses } = machineOf(inventory, inventory, fleetCache.sharedAddresses);
   return addresses[0] ? `${hostname} at ${addresses[0]}` : hostname;
 }
 

@@ -113,25 +113,14 @@ describe("a clone", () => {
 it("tells agents a new address, and who has taken it", async () => {
   const set = (urls: string[]) => story.rig.mutate<{ urls: string[] }>("nodes.setControllers", { urls });
   expect((await set(["bulkhead.example.org"])).refusals).toMatchObject([{ rule: "B-controller-address" }]);
-  const modern = await lose("web-3");
-  modern.speaker = {
-    instance: "one",
-    machineId: "machine-web-3",
-    hostname: "web-3",
-    address: "10.77.0.3",
-    controller: story.rig.controller.url,
-  };
-  modern.connect();
-  await eventually(() => must(modern.isWelcome, "web-3 is back"));
+  const agent = story.agent("web-3");
   expect((await set(["https://new.example.org/"])).data).toEqual({ urls: ["https://new.example.org"] });
   const states = async () => {
     const { nodes } = await story.snapshot();
     return Object.fromEntries(nodes.map(({ name, newController }) => [name, newController?.state]));
   };
-  await eventually(async () =>
-    expect(await states()).toMatchObject({ "web-3": "known", "web-1": "outdated" }),
-  );
-  modern.reached = ["https://new.example.org"];
+  await eventually(async () => expect(await states()).toMatchObject({ "web-3": "known", "web-1": "known" }));
+  agent.reached = ["https://new.example.org"];
   await set(["https://new.example.org"]);
   await eventually(async () => expect(await states()).toMatchObject({ "web-3": "reached" }));
   await set([]);

@@ -235,6 +235,36 @@ describe("a source", () => {
     );
   });
 
+  it("needs newer agents for leaveBehind, and a node that returns with an older one waits for its update", async () => {
+    const yaml = file(`${settings}, ${follow.replace("user:", 'leaveBehind: ["slot:old"], user:')}`);
+    const agent = story.agent("db-2");
+    const setLevel = async (level: number | null | "offline"): Promise<void> => {
+      await agent.disconnect();
+      await eventually(async () => expect((await node()).online).toBe(false));
+      if (level === "offline") return;
+      Object.assign(agent, { level }).connect();
+      await eventually(async () => expect((await node()).online).toBe(true));
+    };
+    const node = async () =>
+      (await story.snapshot()).nodes.find(({ name }) => name === "db-2") ?? expect.fail();
+    const refusals = async () => (await plan(yaml)).report.refusals.filter(({ rule }) => rule === "B-agent");
+    await setLevel(null);
+    expect(await refusals()).toMatchObject([{ cure: expect.stringContaining("bulkhead nodes update db-2") }]);
+    await setLevel("offline");
+    expect(await refusals()).toEqual([]);
+    await story.rig.deploy(yaml);
+    const { desired, applied } = (await node()).generation;
+    expect(desired).toBeGreaterThan(applied);
+
+    await setLevel(null);
+    await passTime(story, 1_000);
+    expect(agent.generation).toBe(applied);
+    await setLevel(2);
+    await eventually(() => expect(agent.generation).toBe(desired));
+    await story.rig.deploy(file(`${settings}, ${follow}`));
+    pair.requests.length = 0;
+  });
+
   it("is not checked again for another change", async () => {
     await plan(file(`settings: { max_connections: 301 }, ${follow}`));
     expect(JSON.stringify(asked("check"))).not.toContain("copier");

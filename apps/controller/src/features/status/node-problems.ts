@@ -1,6 +1,7 @@
 /** Problems that any node can have, whichever service it runs. They belong to the node's cluster or pair, if it has one. */
 import type { FleetSnapshot, NodeSnapshot } from "@bulkhead/api";
 import { hasConnected } from "@bulkhead/api/conditions";
+import { isUnsupportedAgent } from "@bulkhead/core/fleet";
 import { createProblem, type Place, type Problem } from "@bulkhead/core/problems";
 import { placesOf } from "./members.ts";
 
@@ -30,6 +31,11 @@ function worstProblem(node: NodeSnapshot, place: Place): Problem | null {
       ...about("uninstalled"),
       args: { node: name, cluster: node.cluster },
       ...(node.cluster !== null && { severity: "warn" }),
+    });
+  if (!node.online && isUnsupportedAgent(node.agentVersion))
+    return createProblem("agent-unsupported", place, {
+      ...about("unsupported"),
+      args: { node: name, version: node.agentVersion },
     });
   if (lastRefusal)
     return createProblem("policy-refused", place, {

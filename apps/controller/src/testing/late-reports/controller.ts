@@ -43,7 +43,7 @@ function planOf(yaml: string): Plan {
   if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
   const agent = {
     servicesSeen: [],
-    agentVersion: "0.4.0",
+    agentVersion: "0.6.0",
     online: true,
   };
   const nodes = nodeNames.map((name) => {

@@ -72,7 +72,7 @@ export class ModelAgent {
     return {
       machineId: this.name,
       hostname: this.name,
-      agentVersion: "0.4.0",
+      agentVersion: "0.6.0",
       kernel: "6.1",
       system: { name: "Model", bootId: `boot-${this.boots}`, bootedAt: 1, reboot },
       addresses: [{ interface: "eth0", address: addressOf(this.name), prefixLength: 24 }],

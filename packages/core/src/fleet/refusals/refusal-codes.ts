@@ -165,9 +165,10 @@ const accessCodes = {
   "B-worker-command":
     "A worker is moved only to a host that can keep it, and restarted only where it runs or has failed.",
   "B-restart-unit": "A unit is restarted only where it fails, unless you name the host and confirm.",
-  "B-node-logs": "Logs can be read only from a connected node whose agent supports it.",
+  "B-node-logs": "Logs can be read only from a connected node.",
   "B-node-replaced": "A machine that was replaced cannot reconnect.",
   "B-node-revoked": "A revoked machine cannot reconnect.",
+  "B-node-unsupported": "An agent older than 0.6.0 cannot connect.",
   "B-clone": "Only one machine at a time can report under a name.",
   "B-clock": "A machine's clock is close to the controller's.",
   "B-bundle-signature": "A node accepts policies only from its controller.",

@@ -98,6 +98,14 @@ export const nodeCodes = {
     causes: "The work takes longer than planned, or nobody finished the maintenance.",
     fix: "Run `bulkhead maintain NODE --done`.",
   },
+  "agent-unsupported": {
+    title: "A node's agent is too old for this controller",
+    severity: "warn",
+    impact:
+      "The node keeps serving and can fail over, but the controller cannot see it, command it or deploy to it.",
+    causes: "The controller was upgraded while the node ran an agent older than 0.6.0.",
+    fix: "Run the install command on the node again. It needs no token, and keeps the node's identity and services.",
+  },
   "node-uninstalled": {
     title: "A node's agent was uninstalled",
     severity: "note",

@@ -110,6 +110,10 @@ export const nodeTexts = {
     message: `${nodes.length === 1 ? `${nodes[0]} is` : `${plural(nodes.length, "node")} of ${place} are`} waiting for a new policy.`,
   }),
   "node-not-reporting": notReporting,
+  "agent-unsupported": ({ node, version }: OfNode & { version: string }) => ({
+    message: `The controller refuses the agent on ${node}, because version ${version} is older than 0.6.0.`,
+    fix: `Run the install command on ${node} again: curl -fsSL CONTROLLER_URL/install.sh | sudo sh. It needs no token, and services keep running.`,
+  }),
   "node-uninstalled": ({ node, cluster }: OfNode & { cluster: string | null }) => ({
     message: `The agent on ${node} was uninstalled.`,
     fix:

@@ -43,6 +43,7 @@ export class FormerMachines {
 
   async greet(session: LinkSession, hello: Hello, machine: KnownMachine): Promise<void> {
     const { clock } = this.#options;
+    session.skipInvalidFrames();
     const refusal = formerRefusal(hello.node, machine.standing);
     const logged = this.#log(hello.node, machine);
     const isReleased = this.#released.get(machine.signingKey) === hello.appliedGeneration;
@@ -81,7 +82,7 @@ export class FormerMachines {
     return this.#guests.delete(session);
   }
 
-  /** Logs each machine once, because older agents reconnect every ten seconds. */
+  /** Logs each machine once, because its agent keeps reconnecting. */
   #log(node: string, { signingKey, machineId, standing }: KnownMachine): Promise<void> {
     const known = this.#logged.get(signingKey);
     if (known) return known;

@@ -6,9 +6,16 @@
 import type { KeyObject } from "node:crypto";
 import type { AuditEvent } from "@bulkhead/core/audit";
 import { oldestAgentLevel, type Refusal } from "@bulkhead/core/fleet";
+import { canReadPolicy } from "@bulkhead/core/plan";
 import type { Db } from "@bulkhead/db";
 import type { LinkConnection } from "@bulkhead/net";
-import type { BundleEnvelope, CommandResult, CommandVerb, StatusReport } from "@bulkhead/protocol";
+import type {
+  BundleEnvelope,
+  CommandResult,
+  CommandVerb,
+  InventoryReport,
+  StatusReport,
+} from "@bulkhead/protocol";
 import type { Clock, Logger } from "@bulkhead/runtime";
 import { AttemptLimit } from "../../../base/attempt-limit.ts";
 import type { AuditBacklog } from "../../../base/audit-backlog.ts";
@@ -34,6 +41,7 @@ import {
 import { NodeLinks } from "./node-links.ts";
 import { offlineResult, PendingCommands } from "./pending-commands.ts";
 import { findUnknownPolicy, type PolicyLookup, unknownPolicy } from "./unknown-policies.ts";
+import { UnsupportedAgents } from "./unsupported-agents.ts";
 
 /** How often `lastSeenAt` is written while a node stays connected. */
 const seenEveryMs = 15_000;
@@ -86,6 +94,7 @@ export class AgentHub {
   readonly #options: HubOptions;
   readonly #seats: NodeLinks;
   readonly #former: FormerMachines;
+  readonly #unsupported: UnsupportedAgents;
   readonly #commands: PendingCommands;
   readonly #pace = new HandshakeQueue();
   #seenWrittenMs = 0;
@@ -103,6 +112,11 @@ export class AgentHub {
       ...options,
       onAttached: (session, hello, isReturn) => this.#ready(session, hello, isReturn),
       onFrame: (session, frame) => this.#frame(session, frame),
+    });
+    this.#unsupported = new UnsupportedAgents({
+      log: options.log,
+      inventoryOf: (node) => this.#inventoryOf(node),
+      onInventory: (node, inventory) => this.#inventory(node, inventory),
     });
     this.#former = new FormerMachines({
       ...options,
@@ -124,7 +138,9 @@ export class AgentHub {
         turn: () => this.#pace.turn(),
         memberOf: (node) => this.#memberOf(node),
         formerOf: (node) => this.#formerOf(node),
-        onReady: (session, hello) => this.#seats.arrive(session, hello),
+        onReady: (session, hello) => {
+          if (this.#unsupported.admits(session, hello)) this.#seats.arrive(session, hello);
+        },
         onFormer: (session, hello, machine) =>
           this.#run(hello.node, () => this.#former.greet(session, hello, machine)),
         onUninstalled: (node) => this.#run(node, () => this.#uninstalled(node)),
@@ -151,9 +167,9 @@ export class AgentHub {
     return (await this.#seats.of(node)?.ping()) ?? false;
   }
 
-  /** The instance ID of the connected agent process; null if the node is offline or runs agent 0.1. */
+  /** The instance ID of the connected agent process; null if the node is offline. */
   instanceOf(node: string): string | null {
-    return this.#seats.of(node)?.speaker?.instance ?? null;
+    return this.#seats.of(node)?.speaker.instance ?? null;
   }
 
   /** The generation that the node reports running; null while it is offline. */
@@ -161,8 +177,11 @@ export class AgentHub {
     return this.isOnline(node) ? (this.#applied.get(node) ?? null) : null;
   }
 
-  /** False when the node is not connected. */
+  /** False if the node is not connected, or its agent must be updated first. It then gets the bundle when it connects again. */
   pushBundle(node: string, envelope: BundleEnvelope): boolean {
+    const { fleetCache, live } = this.#options;
+    const [intent, level] = [fleetCache.applied?.plan.intent, live.get(node)?.agentLevel];
+    if (intent && level !== undefined && !canReadPolicy(intent, node, level)) return false;
     return this.#seats.of(node)?.send({ type: "bundle", envelope }) ?? false;
   }
 
@@ -177,7 +196,7 @@ export class AgentHub {
     const session = this.#seats.of(node);
     if (!session) return offlineResult(node);
     const result = await this.#commands.run(node, timeoutMs, (id) =>
-      session.send({ type: "command", id, verb, args }),
+      session.command({ type: "command", id, verb, args }),
     );
     const { namedSecrets } = this.#options;
     return configurationQueries.includes(verb)
@@ -238,7 +257,7 @@ export class AgentHub {
   }
 
   /** A bundle whose wave has not started, or was halted, is left to the deployment. */
-  async #catchUp({ node, appliedGeneration, appliedDigest }: Hello, isStray: boolean): Promise<void> {
+  async #catchUp({ node, appliedGeneration }: Hello, isStray: boolean): Promise<void> {
     const { db, fleetCache, bundles } = this.#options;
     const bundle = bundles.due(node);
     if (!bundle) return;
@@ -250,7 +269,7 @@ export class AgentHub {
       return bundle.state === "accepted" ? undefined : await this.onOutdatedBundle.emitInOrder(node);
     const hasItsNumber = bundle.generation === appliedGeneration;
     if (bundle.generation < appliedGeneration || (hasItsNumber && bundle.state === "accepted")) return;
-    if (hasItsNumber && appliedDigest !== undefined) {
+    if (hasItsNumber) {
       // The node applied the bundle while disconnected, for example from a file or during a controller restart.
       return this.onBundleResult.emitInOrder({
         node,
@@ -259,11 +278,9 @@ export class AgentHub {
         refusal: null,
       });
     }
-    // Agent 0.1 reports only the generation, so resend: it accepts the same bundle again and refuses a different one.
     const stored = await db.deployments.bundle(node, bundle.generation);
-    if (!stored?.envelope) return;
-    this.#options.log.info({ node, generation: bundle.generation }, "bundle pushed to returning node");
-    this.pushBundle(node, stored.envelope as BundleEnvelope);
+    if (stored?.envelope && this.pushBundle(node, stored.envelope as BundleEnvelope))
+      this.#options.log.info({ node, generation: bundle.generation }, "bundle pushed to returning node");
   }
 
   /** Only the node's current link takes this fast path. */
@@ -277,6 +294,7 @@ export class AgentHub {
 
   #frame(session: LinkSession, frame: NodeFrame): void {
     const node = session.node;
+    if (this.#unsupported.takes(session, frame)) return;
     if (this.#seats.takes(session, frame) || this.#former.takes(session, frame)) return;
     // Ignore late frames from a session that was replaced.
     if (node === null || this.#seats.of(node) !== session) return;
@@ -311,7 +329,12 @@ export class AgentHub {
     }
   }
 
-  #inventory(node: string, inventory: Extract<NodeFrame, { type: "inventory" }>["inventory"]): void {
+  #inventoryOf(node: string): InventoryReport | null {
+    const row = this.#options.fleetCache.node(node);
+    return row && lastInventory(row, this.#options.live);
+  }
+
+  #inventory(node: string, inventory: InventoryReport): void {
     const { live, fleetCache, clock } = this.#options;
     live.inventory(node, inventory);
     this.#run(node, () => fleetCache.update({ name: node, inventory, seenAt: clock.nowMs() }));
@@ -319,10 +342,8 @@ export class AgentHub {
 
   /** The next agent's first inventory replaces the mark. If an agent still answers, the machine was a clone. */
   async #uninstalled(node: string): Promise<void> {
-    const { fleetCache, live } = this.#options;
     if (await this.ping(node)) return;
-    const row = fleetCache.node(node);
-    const inventory = row && lastInventory(row, live);
+    const inventory = this.#inventoryOf(node);
     if (!inventory) return;
     this.#inventory(node, { ...inventory, isUninstalled: true });
     this.#audit(node, "node.event", {

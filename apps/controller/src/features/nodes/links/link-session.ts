@@ -3,6 +3,7 @@
  * violation closes the link, and no input from an agent can cause an exception here.
  */
 
+import assert from "node:assert/strict";
 import type { KeyObject } from "node:crypto";
 import type { Refusal } from "@bulkhead/core/fleet";
 import { closeCodes, type LinkConnection } from "@bulkhead/net";
@@ -12,6 +13,7 @@ import {
   compiledParseToController,
   createCommandSigner,
   type Handshake,
+  type LinkCommand,
   newNonce,
   readPublicKey,
   type StatusReport,
@@ -88,7 +90,8 @@ export class LinkSession {
   #framesInWindow = 0;
   #closeReason = "";
   #hello: Hello | null = null;
-  #sign: CommandSigner = (frame) => frame;
+  #sign: CommandSigner | null = null;
+  #isLenient = false;
   #lastFrameMs = 0;
   readonly #gate = new ReportGate();
 
@@ -118,9 +121,10 @@ export class LinkSession {
     return this.#node;
   }
 
-  /** Identifies the agent process; null for agent 0.1. */
-  get speaker(): AgentIdentity | null {
-    return this.#hello?.speaker ?? null;
+  /** Identifies the agent process. Only for a link that `UnsupportedAgents` has admitted. */
+  get speaker(): AgentIdentity {
+    assert(this.#hello?.speaker);
+    return this.#hello.speaker;
   }
 
   /** True if the agent connected only to check that it is enrolled here. */
@@ -133,14 +137,24 @@ export class LinkSession {
     return this.#lastFrameMs;
   }
 
-  /** Refuses the machine and closes the link. Agents that support the farewell frame show it and back off for minutes. */
+  /** For a link that will be refused anyway. Its agent can be of any age, and only one of its frames matters. */
+  skipInvalidFrames(): void {
+    this.#isLenient = true;
+  }
+
+  /** Refuses the machine and closes the link. The agent shows the refusal, and backs off for minutes. */
   sayFarewell(refusal: Refusal): void {
-    if (this.speaker) this.send({ type: "farewell", refusal });
+    this.command({ type: "farewell", refusal });
     this.close(refusal.message);
   }
 
   send(frame: ToAgent): boolean {
-    return this.#options.connection.send(JSON.stringify(this.#sign(frame)));
+    return this.#options.connection.send(JSON.stringify(frame));
+  }
+
+  command(command: LinkCommand): boolean {
+    assert(this.#sign, "a command before the handshake");
+    return this.send(this.#sign(command));
   }
 
   ping(): Promise<boolean> {
@@ -155,10 +169,10 @@ export class LinkSession {
   #receive(text: string): void {
     if (!this.#isWithinRate()) return this.close("too many frames");
     this.#lastFrameMs = this.#options.clock.monotonicMs();
-    const report = this.#node === null ? null : this.#gate.take(text, this.#lastFrameMs);
+    const report = this.#node === null ? null : this.#gate.take(text);
     if (report && this.#node !== null && this.#passPulse(this.#node, report.sentAt)) return;
     const frame = parseToController(report ? this.#gate.kept : text);
-    if (!frame.ok) return this.close(frame.problem);
+    if (!frame.ok) return this.#isLenient ? undefined : this.close(frame.problem);
     if (frame.value.type === "hello") {
       if (this.#isGreeted) return this.close("second hello");
       this.#isGreeted = true;
@@ -169,7 +183,6 @@ export class LinkSession {
       return;
     }
     if (this.#node === null) return this.close("no hello before the first frame");
-    if (frame.value.type === "bundleResult") this.#gate.readNext();
     this.#options.handlers.onFrame(this, new Unmasked(this.#node, frame.value));
   }
 
@@ -198,14 +211,12 @@ export class LinkSession {
     }
     if (!this.#options.connection.isOpen) return;
     this.#hello = hello;
-    if (hello.sendsShortReports) this.#gate.expectShortReports();
-    if (hello.wantsSignedOrders) this.#sign = createCommandSigner(handshake, signingKey);
+    this.#sign = createCommandSigner(handshake, signingKey);
     this.send({
       type: "welcome",
       signature: signWelcome(handshake, signingKey),
       now: clock.nowMs(),
       takesChanges: true,
-      takesShortReports: true,
     });
     if (hello.isQuestion) return hello.isUninstalled ? handlers.onUninstalled(hello.node) : undefined;
     this.#node = hello.node;

@@ -2,9 +2,8 @@
 import type { Clock, Logger } from "@bulkhead/runtime";
 import type { FleetCache } from "../../../base/fleet-cache.ts";
 import type { LiveFleet } from "../../../base/reports/live-fleet.ts";
-import { type CloneTracker, cloneRefusal } from "../cloned-machines.ts";
+import { type CloneTracker, cloneRefusal, machineOf } from "../cloned-machines.ts";
 import { DuplicateLinks } from "./duplicate-links.ts";
-import { inventoryIn, machineOf } from "./link-machines.ts";
 import type { Hello, LinkSession, NodeFrame } from "./link-session.ts";
 
 export interface NodeLinksOptions {
@@ -44,8 +43,7 @@ export class NodeLinks {
   arrive(session: LinkSession, hello: Hello): void {
     this.#hellos.set(session, hello);
     const holder = this.of(hello.node);
-    const isSameAgent = session.speaker !== null && session.speaker.instance === holder?.speaker?.instance;
-    if (holder && !isSameAgent) this.#rivals.add(session, hello.node);
+    if (holder && holder.speaker.instance !== session.speaker.instance) this.#rivals.add(session, hello.node);
     else this.#seat(session, holder !== null);
   }
 
@@ -74,7 +72,7 @@ export class NodeLinks {
     const older = this.of(hello.node);
     this.#sessions.set(hello.node, session);
     older?.close("the node has connected again");
-    if (session.speaker) this.#options.clones.settled(hello.node, session.speaker);
+    this.#options.clones.settled(hello.node, session.speaker);
     this.#options.onAttached(session, hello, isReturn);
   }
 
@@ -89,8 +87,12 @@ export class NodeLinks {
     const { live, clones, fleetCache, clock, log, onClones } = this.#options;
     const node = holder.node ?? "";
     const shared = fleetCache.sharedAddresses;
-    const first = machineOf(holder.speaker, live.get(node)?.inventory ?? null, shared);
-    const second = machineOf(newcomer.speaker, inventoryIn(frames), shared);
+    const first = machineOf(holder.speaker, live.get(node)?.inventory, shared);
+    const second = machineOf(
+      newcomer.speaker,
+      frames.findLast((frame) => frame.type === "inventory")?.inventory,
+      shared,
+    );
     const enrolled = fleetCache.node(node)?.machineId;
     const isSecond = second.machineId === enrolled && first.machineId !== enrolled;
     const found = isSecond ? { node, kept: second, other: first } : { node, kept: first, other: second };

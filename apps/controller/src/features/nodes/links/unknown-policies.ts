@@ -24,14 +24,12 @@ export async function findUnknownPolicy(
 ): Promise<UnknownPolicy | null> {
   if (generation === 0) return null;
   const newest = bundles.of(node);
-  if (newest?.generation === generation && (appliedDigest === undefined || appliedDigest === newest.digest))
-    return null;
+  if (newest?.generation === generation && appliedDigest === newest.digest) return null;
   const given = (await db.deployments.bundle(node, generation))?.envelope as
     | BundleEnvelope
     | null
     | undefined;
-  if (given && (appliedDigest === undefined || bundleDigest(given) === appliedDigest)) return null;
-  if (appliedDigest === undefined) return unknownPolicy(generation);
+  if (given && bundleDigest(given) === appliedDigest) return null;
   const { data } = await askBundle(node);
   const bundle = isEnvelope(data) ? verifyBundle(data, createPublicKey(signingKey)) : null;
   // Another node's bundle has a valid signature too.
