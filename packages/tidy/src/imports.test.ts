@@ -223,7 +223,7 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
     mscs: ["probes", "fixes", "fleet", "format", "released", "secrets", "stored"],
     secrets: ["fleet"],
     plan: ["probes", "fixes", "fleet", "wlbs", "mscs", "secrets"],
-    services: ["probes", "fixes", "fleet", "format", "mscs", "released", "wlbs"],
+    services: ["probes", "fixes", "fleet", "format", "mscs", "wlbs"],
     history: ["services"],
     keepalived: ["probes", "fleet", "plan", "secrets", "wlbs"],
     evidence: ["probes", "fleet", "plan", "wlbs"],
@@ -244,7 +244,7 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
     ],
     audit: ["fleet"],
     people: ["fleet"],
-    released: ["probes", "fixes", "fleet", "mscs", "outside", "wlbs"],
+    released: ["fixes"],
     stored: ["doctor", "fleet", "mscs", "plan", "secrets", "wlbs"],
     problems: ["fixes", "fleet", "format", "mscs", "people", "services"],
     incidents: ["audit", "fleet", "format", "mscs", "problems", "services", "wlbs"],
@@ -270,7 +270,7 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
       "wlbs",
     ],
     deployments: ["probes", "fleet", "mscs", "plan", "services", "wlbs"],
-    outside: ["probes", "fleet", "mscs", "plan", "released", "services", "wlbs"],
+    outside: ["probes", "fleet", "mscs", "plan", "services", "wlbs"],
   };
   const wrong = files
     .filter(({ name }) => name.startsWith("packages/core/src/"))

@@ -62,12 +62,12 @@ const result = z.object({
   ms: z.number().min(0),
   /** The TCP handshake completed. */
   isConnected: z.boolean(),
-  /** For a failure: the server did not respond in time. Absent from agents up to 0.4. */
+  /** For a failure: the server did not respond in time. */
   isTimeout: z.boolean().exactOptional(),
   /** The server sent data without being asked. */
   isGreeted: z.boolean().exactOptional(),
   certificate: expiringCertificate.exactOptional(),
-  /** Present if the address is the machine's own, and its server completed a TLS handshake. Absent from agents up to 0.5. */
+  /** Present if the address is the machine's own, and its server completed a TLS handshake. */
   served: servedCertificate.exactOptional(),
 });
 export type CheckResult = z.infer<typeof result>;

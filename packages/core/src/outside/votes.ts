@@ -1,7 +1,6 @@
 /** Turns the results of one round into failures of the service, and separates them from failures of an observer. */
 
 import { endpointText, groupBy, isIpv4, type Message } from "../fleet/index.ts";
-import { isTimeout } from "../released/outside-checks.ts";
 import type { OutsideFailure } from "../services/index.ts";
 import type { CheckResult, Endpoint } from "./check.ts";
 import { failureDetail } from "./texts.ts";
@@ -30,7 +29,7 @@ export interface Suspicion extends Endpoint, Omit<OutsideFailure, "since"> {
 export const hasPassed = ({ result }: Attempt): boolean => result.outcome === "passed";
 
 /** Such as a wrong status or a refused login. A timeout after the handshake may be the observer's own MTU. */
-const isServersAnswer = ({ result }: Attempt): boolean => result.isConnected && !isTimeout(result);
+const isServersAnswer = ({ result }: Attempt): boolean => result.isConnected && !result.isTimeout;
 
 export function suspicionKey(one: Endpoint & { node: string }): string {
   return `${endpointText(one)} ${one.node}`;

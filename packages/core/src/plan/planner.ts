@@ -151,7 +151,7 @@ function buildPlan(input: PlanInput, keys: readonly ClusterKey[], warnings: read
     ...checkClusterWideChanges(before, policies),
     ...checkPolicySizes(before, compiled),
     ...checkLostProtection(before, policies, inventory),
-    ...checkTrials(before, policies, inventory),
+    ...checkTrials(before, policies),
     ...checkPairRenames(deployed, intent),
     ...checkBackupKeys(before, policies),
     ...checkAffectedUsers(deployed, intent),

@@ -22,7 +22,7 @@ export type PoolRequest = z.infer<typeof poolRequest>;
 export const poolReport = z.object({
   /** `held`: another program or the admin has paused it. */
   databases: rows(z.object({ name, state: z.enum(["pausable", "session-mode", "held"]) })),
-  /** The server connections that clients take turns on. `pid` is the backend's process ID. Absent from agents up to 0.5. */
+  /** The server connections that clients take turns on. `pid` is the backend's process ID. */
   sharedServers: rows(z.object({ database: name, address: name, pid: count })).optional(),
   /** One of them has a `min_pool_size`. */
   hasMinimum: z.boolean().optional(),

@@ -3,5 +3,4 @@
  * (packages/tidy/src/messages.test.ts). The patterns are those of the releases, so they never follow a rewording.
  */
 
-export * from "./hosts.ts";
 export * from "./messages.ts";

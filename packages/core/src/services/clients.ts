@@ -1,7 +1,6 @@
 /** Adds what the hosts know about a port rule's real clients, beyond probes and sockets. */
 import { fixWith, showProblems } from "../fixes/fix.ts";
 import { defineMessages, formatList } from "../fleet/index.ts";
-import { foreignVipOf } from "../released/hosts.ts";
 import { hasBadLink } from "../wlbs/link-quality.ts";
 import { addressesOf } from "../wlbs/rule-traffic.ts";
 import type { PortRule, RuleView, WlbsPolicy } from "../wlbs/types.ts";
@@ -112,7 +111,7 @@ function withShutOut(verdict: Verdict, views: readonly HostView[]): Verdict {
 function withAddressConflict(verdict: Verdict, { policy, rule, hosts }: Facts): Verdict {
   const claims = hosts
     .flatMap(({ status, isFresh }) => (isFresh ? (status?.findings ?? []) : []))
-    .flatMap((finding) => foreignVipOf(finding) ?? []);
+    .flatMap(({ claim }) => (claim?.host === null ? claim.vip : []));
   if (claims.length === 0 || !(isServed(verdict) || verdict.cause === "unchecked")) return verdict;
   const taken = addressesOf(policy, rule).filter((address) => claims.includes(address));
   if (taken.length === 0) return verdict;

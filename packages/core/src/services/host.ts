@@ -1,7 +1,6 @@
 /** Decides whether one WLBS host serves one port rule. */
 
 import { type Probe, probesOf } from "../probes/index.ts";
-import { probeFailureOf } from "../released/hosts.ts";
 import { runsIn } from "../wlbs/hooks/serving-state.ts";
 import { hasBadLink } from "../wlbs/link-quality.ts";
 import { probesOwnPort } from "../wlbs/probe/rule-probes.ts";
@@ -104,9 +103,8 @@ function whyOffOn(rule: PortRule, { hostId, status }: HostEvidence, view?: View)
 function probeVerdict(rule: PortRule, view: View): HostVerdict {
   if (view.health === "healthy") return passingVerdict(rule, view);
   if (view.health !== "failing") return found("pending", "awaits-probe");
-  const probes = probesOf(rule);
-  const { probe: index, isTimeout } = probeFailureOf(view, probes);
-  const probe = probes[index];
+  const { probe: index = 0, isTimeout = false } = view.failure ?? {};
+  const probe = probesOf(rule)[index];
   const detail = hostDetail("probe-fails", view.healthText, rule);
   if (!view.isProbeOnTrial || view.listener === "none" || view.listener === "stalled")
     return {

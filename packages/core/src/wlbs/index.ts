@@ -28,6 +28,7 @@ export { type ServingState, servingStates } from "./hooks/serving-state.ts";
 export * from "./keepalived.ts";
 export * from "./link-quality.ts";
 export { listenersOf } from "./listeners.ts";
+export { stopCommandOf } from "./machine/commands.ts";
 export { IdleTracker } from "./machine/idle-tracker.ts";
 export { hangMessage, step } from "./machine/step.ts";
 export { isMissedByPeers } from "./missed-by-peers.ts";

@@ -33,7 +33,7 @@ const portRule = z.strictObject({
   priorities: z.array(z.strictObject({ hostId, priority: z.number().int().min(1).max(32) })).max(32),
   /** The first probe. Its `whenAllFail` applies to the rule. */
   probe: probe.nullable(),
-  /** The other probes; see `probesOf`. Older agents do not support this field. */
+  /** The other probes; see `probesOf`. */
   moreProbes: z
     .array(probe)
     .min(1)

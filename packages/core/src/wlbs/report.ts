@@ -51,7 +51,7 @@ const rule = z.object({
   health: z.enum(["none", "unknown", "healthy", "failing"]),
   /** The last result of a failing probe, for example "connection refused". */
   healthText: programOutput.nullable(),
-  /** The position of the first failing probe, and whether it got no response, or status 502 or 504. Absent from agents up to 0.4. */
+  /** The position of the first failing probe, and whether it got no response, or status 502 or 504. Absent unless a probe fails. */
   failure: z
     .object({ probe: count, isTimeout: z.boolean(), isGatewayError: z.literal(true).exactOptional() })
     .exactOptional(),
@@ -76,9 +76,9 @@ const rule = z.object({
    * come from the dedicated IP. `shut-out`: since `sources` changed, the host drops packets and has had no client.
    */
   clientFailure: z.enum(["unanswered", "misaddressed", "shut-out"]).exactOptional(),
-  /** How long ago a real client completed a TCP connection, at most a minute. Absent from agents up to 0.3. */
+  /** How long ago a real client completed a TCP connection, at most a minute. Absent if none has. */
   servedMsAgo: count.exactOptional(),
-  /** The same for each address family. Absent unless the cluster has both, and from agents up to 0.5. */
+  /** The same for each address family. Absent unless the cluster has both. */
   servedMsAgoBy: z.object({ ipv4: count, ipv6: count }).exactOptional(),
   ownedCount: count,
   drainingCount: count,
@@ -160,7 +160,7 @@ const finding = z.object({
   /** The fix. */
   cure: sentence,
   evidence: z.array(sentence).max(64),
-  /** The other hosts that it concerns. Absent from agents up to 0.4, like `claim`. */
+  /** The other hosts that it concerns. */
   peers: z.array(name).max(64).exactOptional(),
   /** For `duplicate-vip`: the machine that answers for the address too. `host` is set if the reporter doesn't hear one of its peers. */
   claim: z.object({ vip: name, mac: name, host: name.nullable(), reporter: name }).exactOptional(),
@@ -240,7 +240,7 @@ export const wlbsStatus = z.object({
   pendingRules: z.array(pendingRule).max(64).exactOptional(),
   /** The rules whose new probes have no verdict yet, so `health` is still the old one's. Absent like `probeFailures`. */
   pendingProbes: z.array(name).max(64).exactOptional(),
-  /** Each rule's first failing verdict since the host applied its policy. Absent if there are none, and from agents up to 0.3. */
+  /** Each rule's first failing verdict since the host applied its policy. Absent if there are none. */
   probeFailures: z
     .array(z.object({ rule: name, text: programOutput }))
     .max(64)

@@ -246,13 +246,10 @@ describe("looks", () => {
       changes: [],
       kept: [{ object: "rsc_ticket t", text: "not understood" }],
       obstacles: [],
-      fleetFile: "mscs:\n  legacy: {}\n",
     };
     const policy = samplePair({ engine: "adopted" });
     story.agent("db-1").answer = () => ({ code: "ok", message: "", data: { ...data, policy } });
     expect((await mscs("adopt db-1")).out).toMatch(/^mscs:\n {2}data:\n {4}nodes:[\s\S]*engine: adopted/m);
-    // As version 0.1.0 answers.
-    story.agent("db-1").answer = () => ({ code: "ok", message: "", data });
     const file = join(story.rig.dataDir, "part.yaml");
     expect((await mscs("adopt db-1")).out).toMatch(/can be adopted[\s\S]*left untouched:\n {2}rsc_ticket t/);
     expect((await mscs(`adopt db-1 --output ${file}`)).code).toBe(0);

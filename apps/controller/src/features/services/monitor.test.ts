@@ -140,7 +140,11 @@ describe("a port rule", () => {
 
   it("dates a hang from the start of the first attempt, although the hosts report it one after another", () => {
     const { run, service, start } = cluster({ probe: { ...probe, timeoutMs: 1_000 } });
-    const hung = { ...failing, healthText: "no response within 1000 ms" };
+    const hung = {
+      ...failing,
+      healthText: "no response within 1000 ms",
+      failure: { probe: 0, isTimeout: true },
+    };
     run(10, healthy, healthy);
     run(1, { ...hung, ...none }, { ...healthy, ...all });
     run(1, hung, hung);

@@ -22,7 +22,7 @@ const adoption = z.object({
   kept: rows(adoptionItem),
   /** Reasons why the pair cannot be adopted. Empty if it can. */
   obstacles: rows(sentence),
-  /** `resources` excludes fence devices. Absent before agent 0.3, and for drift. */
+  /** `resources` excludes fence devices. Absent for drift. */
   counts: z.object({ resources: count, adopted: count, fenceDevices: count }).exactOptional(),
 });
 
@@ -41,12 +41,6 @@ export interface AdoptionReport extends z.infer<typeof adoption> {
   fleetFile: string;
 }
 
-/** The agent's response. Current agents send `policy`; agent 0.1 sends `fleetFile` instead. */
-export const adoptionAnswer = adoption.extend({
-  policy: mscsPolicy.nullable().exactOptional(),
-  fleetFile: z.string().max(1_000_000).exactOptional(),
-});
-
-export interface AdoptionFindings extends z.infer<typeof adoption> {
-  policy: z.infer<typeof mscsPolicy> | null;
-}
+/** The agent's response. */
+export const adoptionAnswer = adoption.extend({ policy: mscsPolicy.nullable() });
+export type AdoptionFindings = z.infer<typeof adoptionAnswer>;

@@ -31,7 +31,7 @@ export interface PairCheck {
 
 export interface NodeReadiness {
   node: string;
-  /** Absent if the node has not reported it. Released agents never do. */
+  /** Absent if the node has not reported it. */
   readiness?: Readiness | undefined;
   /** Why the node's latest check failed. */
   error?: string | undefined;

@@ -2,7 +2,6 @@
 
 import { fixWith } from "../../fixes/fix.ts";
 import { defineMessages, formatList, type Message, termPort } from "../../fleet/index.ts";
-import { isReportedOff } from "../../released/fence-devices.ts";
 import { gapKeys } from "../../stored/problem-keys.ts";
 import { attemptParameter, limitedAttempts } from "../fencing/attempts.ts";
 import { fenceDevicesOf, fenceOrder, fencingSummary, watchdogId } from "../fencing/devices.ts";
@@ -237,7 +236,7 @@ function responds({ node, fencing }: NodeFacts, { policy, known }: Inspection): 
   const broken = tried.filter(({ works }) => works === false);
   // Fencing would report success without touching the node.
   const miswired = tried
-    .filter((fact) => fact.works && isReportedOff(fact))
+    .filter((fact) => fact.works && fact.isOff)
     .filter(({ target }) => known.some((facts) => facts.node === target));
   if (broken.length + miswired.length > 0) return say("devices-faulty", broken, miswired);
   return untried ? say("some-not-queried", untried.said) : say("devices-respond", tried);

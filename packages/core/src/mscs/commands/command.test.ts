@@ -47,7 +47,7 @@ const node = (name: string) => ({ kind: "node", name }) as const;
 
 it("forces quorum only against a node that is missing, and only with an agent that can", () => {
   const off = (name: string) => ({ verb: "confirmOff", object: node(name) }) as const;
-  const byOldAgent: ClusterView = {
+  const alone: ClusterView = {
     ...view,
     hasQuorum: false,
     witness: { votes: false, isTls: null, why: null },
@@ -56,12 +56,10 @@ it("forces quorum only against a node that is missing, and only with an agent th
       { name: "db-2", state: "up", pause: null },
     ],
   };
-  const alone = { ...byOldAgent, isQuorumForced: false };
   const outvoted = { ...alone, witness: { ...alone.witness, isTls: true } };
   expect(refused(off("db-1"), alone)).toBeNull();
   expect(refused(off("db-2"), alone)?.message).toBe("db-2 is not off: Pacemaker is running there");
   expect(refused(off("db-1"), outvoted)?.message).toBe("db-1 is not off: the witness is voting for it");
-  expect(refused(off("db-1"), byOldAgent)?.cure).toMatch(/^Update the agent on db-2/);
 });
 
 it("accepts confirm-off only while the pair is waiting for fencing", () => {

@@ -31,11 +31,6 @@ const say = defineMessages({
     reason: "Forcing quorum requires you to confirm that the missing node is off.",
     fix: `If ${survivor} is powered off, specify ${survivor} instead.`,
   }),
-  "agent-too-old": (node: string, survivor: string | null) => ({
-    message: `The agent on ${survivor} cannot force quorum`,
-    reason: "This agent version does not support it.",
-    fix: `Update the agent on ${survivor}, or bring ${node} or the witness back.`,
-  }),
   outvoted: (node: string, survivor: string | null) => ({
     message: `${node} is not off: the witness is voting for it`,
     reason: `${node} has quorum and may be running the groups. Both nodes would write to the same disks.`,
@@ -91,7 +86,6 @@ function checkConfirmOff({ policy, view, order }: CommandContext): CommandRefusa
   // On a node without quorum, the confirmation also forces quorum.
   const survivor = peerOf(policy, node);
   if (state === "up" || state === "paused") return say("still-running", node, survivor);
-  if (view.isQuorumForced === undefined) return say("agent-too-old", node, survivor);
   return isOutvoted(view) ? say("outvoted", node, survivor) : null;
 }
 

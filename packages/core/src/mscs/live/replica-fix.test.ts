@@ -13,9 +13,7 @@ it.each<[string, Partial<InstanceView>, string[]]>([
   ],
   ["no advice, whatever it quotes", { needs: `FATAL: ${promote}`, advice: "none" }, []],
   ["advice about its peer", { outage: "Lorem", advice: "confirmOff" }, ["Confirm that db-2 is off"]],
-  ["a released agent's command", { needs: `If its data is lost, ${promote}` }, ["Promote db-1 by force"]],
-  ["a released agent's quotation", { needs: `It failed: ${promote}. Free up space.` }, []],
-  ["a released agent's command for another node", { needs: `If it is lost, ${promote}0` }, []],
+  ["advice to promote", { needs: "Lorem", advice: "promote" }, ["Promote db-1 by force"]],
 ])("an instance with %s gets the right buttons", (_, reported, labels) => {
   const instance = { node: "db-1", state: "online", loss: "Commits are lost.", ...reported } as InstanceView;
   const resource = { name: "db", instances: [instance, { node: "db-2", state: "online" }] } as ResourceView;

@@ -4,7 +4,6 @@ import type { Fix } from "../../fixes/fix.ts";
 import type { FixAction } from "../../fixes/fix-action.ts";
 import { withPeriod } from "../../fleet/index.ts";
 import { withActions } from "../../released/messages.ts";
-import { isAdvised } from "../../released/replicas.ts";
 import type { InstanceView, ResourceView } from "./view.ts";
 
 export const replicaAdvice = ["none", "recopy", "promote", "confirmOff"] as const;
@@ -32,7 +31,7 @@ export function replicaFix(
       ...(mayPromote ? [{ ...target, verb: "promote", to: node } as const] : []),
       ...others.map((other) => ({ kind: "node", verb: "confirmOff", cluster, node: other.node }) as const),
     ];
-    return candidates.filter((action) => isAdvised(instance, action));
+    return candidates.filter(({ verb }) => verb === instance.advice);
   });
   return withActions(withPeriod(message), actions);
 }

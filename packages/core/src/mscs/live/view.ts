@@ -42,7 +42,7 @@ const instanceView = z.object({
   lagS: count.exactOptional(),
   /** The step that an admin must take before it can continue, and why. */
   needs: sentence.exactOptional(),
-  /** The command that `needs` or `outage` recommends. Absent from agents up to 0.4. */
+  /** The command that `needs` or `outage` recommends. */
   advice: name.exactOptional(),
   /** Why a takeover cannot be relied on, although the instance is running. */
   risk: sentence.exactOptional(),
@@ -137,7 +137,7 @@ const resourceView = z.object({
   isUnproven: z.boolean().exactOptional(),
   /** A warning from the health check of a running resource, such as a database with no free connections. */
   warning: sentence.exactOptional(),
-  /** Absent if there are none, and from agents up to 0.4. */
+  /** Absent if there are none. */
   observations: rows(observation).exactOptional(),
   /** The processes that delayed its last stop, and how they were handled. */
   stopNote: z.object({ node: name, text: sentence }).exactOptional(),
@@ -226,10 +226,7 @@ const clusterView = z.object({
   /** Why Pacemaker is not responding, or null if it is. While this is set, all states are unknown. */
   engineBlind: sentence.nullable(),
   hasQuorum: z.boolean(),
-  /**
-   * The node has quorum only because an admin confirmed that the other one is off. Absent if the agent cannot
-   * force quorum.
-   */
+  /** The node has quorum only because an admin confirmed that the other one is off. */
   isQuorumForced: z.boolean().exactOptional(),
   witnessVotes: z.boolean().nullable(),
   witness: witnessView.default({ votes: null, isTls: null, why: null }),

@@ -76,7 +76,7 @@ export const readiness = z.object({
   nftFix: sentence.exactOptional(),
   /** The pair uses watchdog fencing, and this node's watchdog is the kernel's own. */
   hasSoftdog: z.boolean().exactOptional(),
-  /** Only in status reports, and never from released agents. */
+  /** Only in status reports. */
   postgres: rows(postgres).exactOptional(),
   /** The PostgreSQL resources without facts, because the agent's sandbox hides this path. */
   hiddenPostgres: rows(z.object({ group: name, resource: name, path: longValue })).exactOptional(),

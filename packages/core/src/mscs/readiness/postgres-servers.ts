@@ -39,7 +39,7 @@ export function serversOf(policy: MscsPolicy, reports: Reports): Servers[] {
   });
 }
 
-/** The servers whose comparison still lacks a node's facts. Agents up to 0.3.0 never send any. */
+/** The servers whose comparison still lacks a node's facts. */
 export function uncomparedServers(policy: MscsPolicy, reports: Reports): Servers[] {
   const comparing = reports.filter(({ readiness }) => readiness?.postgres).map(({ node }) => node);
   const hidden = reports.flatMap(({ readiness }) => readiness?.hiddenPostgres ?? []);

@@ -60,7 +60,7 @@ const peer = z.object({
   isFullSizeHeard: z.boolean().nullable(),
   /**
    * The peer responded on the heartbeat UDP port, which its agent binds for this test. Null if the port is in
-   * use on this node or was not tested. Released agents do not test it.
+   * use on this node or was not tested.
    */
   isPortOpen: z.boolean().nullable().default(null),
 });
@@ -104,7 +104,7 @@ const fenceDevice = z.object({
   target: name,
   /** Null if the device was not queried. */
   works: z.boolean().nullable(),
-  /** The device reports that the node is powered off. Released agents report this only in `said`. */
+  /** The device reports that the node is powered off. Absent unless it has answered. */
   isOff: z.boolean().exactOptional(),
   /** The fence agent's output, in one line. */
   said: sentence,

@@ -327,20 +327,17 @@ describe("fresh Debian machines", () => {
   });
 });
 
-it.each([{ said: "off", isOff: true }, { said: "Status: OFF" }])(
-  "fails if a device reports a running node as %j",
-  (answer) => {
-    const inspection = found({ fencing: [{ target: "db-2", works: true, ...answer }] });
-    expect(results(validatePair(twoNetworks, inspection), "configuration.fencing-answers")).toEqual([
-      "db-1 fail",
-      "db-2 pass",
-    ]);
-    const nodes = inspection.nodes.map((item) => (item.node === "db-2" ? { ...item, facts: null } : item));
-    expect(
-      results(validatePair(twoNetworks, { ...inspection, nodes }), "configuration.fencing-answers"),
-    ).toEqual(["db-1 pass"]);
-  },
-);
+it.each([{ said: "off", isOff: true }])("fails if a device reports a running node as %j", (answer) => {
+  const inspection = found({ fencing: [{ target: "db-2", works: true, ...answer }] });
+  expect(results(validatePair(twoNetworks, inspection), "configuration.fencing-answers")).toEqual([
+    "db-1 fail",
+    "db-2 pass",
+  ]);
+  const nodes = inspection.nodes.map((item) => (item.node === "db-2" ? { ...item, facts: null } : item));
+  expect(
+    results(validatePair(twoNetworks, { ...inspection, nodes }), "configuration.fencing-answers"),
+  ).toEqual(["db-1 pass"]);
+});
 
 it("fails on Corosync 2, and on missing prerequisites", () => {
   const lacks = [{ group: null, text: "It needs ipmitool", fix: "Install it" }];

@@ -44,7 +44,7 @@ export const pairState = z.strictObject({
   orderedOffline: rows(objectName),
   /** Networks (by name) that carry no heartbeats at the moment. */
   deadNetworks: rows(name),
-  /** The hour of the day. Required by agent 0.1. */
+  /** The hour of the day. */
   hour: z.number().int().min(0).max(23),
   /** The number of failovers of each group within its period. A missing group has had none. */
   failovers: z.record(name, count),

@@ -20,9 +20,8 @@ const volume: MscsResource = {
 const { plan } = planFleet({ ...changedFleet(() => undefined), parent: null });
 
 /** Adds a resource to the group sql, and returns the messages of the plan's warnings about it. */
-function warnings(added: MscsResource, { isNeeded = true, prefixLength = 24, agentVersion = "0.3.0" } = {}) {
-  const fleet = changedFleet((intent, inventory) => {
-    for (const node of inventory.nodes) node.agentVersion = node.name === "db-2" ? agentVersion : "0.3.0";
+function warnings(added: MscsResource, { isNeeded = true, prefixLength = 24 } = {}) {
+  const fleet = changedFleet((intent) => {
     const { resources = [] } = pairOf(intent).groups.sql ?? {};
     if (isNeeded) resources.at(-1)?.dependsOn.push(added.name);
     for (const resource of resources) if (resource.type === "ipAddress") resource.prefixLength = prefixLength;
@@ -42,10 +41,4 @@ test("the plan warns if a running resource will depend on a new one at once", ()
   const message = "ip of group sql will restart, and stays down if the new resource new doesn't start";
   expect(warnings(volume)).toEqual([message]);
   expect(warnings(script, { prefixLength: 25 })).toEqual([message]);
-});
-
-test("the plan warns if an agent is too old for trials", () => {
-  expect(warnings(script, { isNeeded: false, agentVersion: "0.2.0" })).toEqual([
-    "sql/new will get no trial, because db-2 runs an agent older than 0.3",
-  ]);
 });

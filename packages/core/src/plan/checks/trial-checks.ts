@@ -1,5 +1,5 @@
 /** B-trial: warns about new resources whose failure can interrupt a running service. */
-import { defineMessages, formatList } from "../../fleet/index.ts";
+import { defineMessages } from "../../fleet/index.ts";
 import {
   compileCib,
   isCloned,
@@ -13,20 +13,12 @@ import {
 import { type Policies, pairsOf } from "../clusters.ts";
 import { withoutEmptyGroups } from "../empty-groups.ts";
 import { type RefusalMessage, warning } from "../refusals.ts";
-import type { Inventory } from "../types.ts";
 import { groupObjects, pairObjects, resourceObjects } from "./iteration.ts";
 
 type Essential = Extract<NewResource["essential"], { user: string }>;
 type Group = { cluster: string; name: string };
 
 const say = defineMessages({
-  "agent-without-trials": (cluster: string, added: NewResource[], outdated: string[]) =>
-    warning("B-trial", pairObjects(cluster), {
-      message: `${formatList(added.map(({ group, name }) => `${group}/${name}`))} will get no trial, because ${formatList(outdated)} ${outdated.length === 1 ? "runs" : "run"} an agent older than 0.3`,
-      reason:
-        "Without a trial, a new resource that fails can restart or move its group, and one that cannot be stopped gets its node fenced.",
-      fix: "Update the agents first, or apply the plan when an interruption is acceptable.",
-    }),
   "new-dependency": (cluster: string, { group, name }: NewResource, { cause, user }: Essential) =>
     warning("B-trial", resourceObjects({ cluster, name: group }, name), {
       message: `${user} of group ${group} will restart, and stays down if the new resource ${name} doesn't start`,
@@ -53,16 +45,13 @@ const say = defineMessages({
     }),
 });
 
-export function checkTrials(before: Policies, after: Policies, inventory: Inventory): RefusalMessage[] {
+export function checkTrials(before: Policies, after: Policies): RefusalMessage[] {
   const former = pairsOf(before);
   return [...pairsOf(after)].flatMap(([cluster, policy]) => {
     const old = former.get(cluster);
     if (old === undefined) return [];
     const [was, is] = [withoutEmptyGroups(old), withoutEmptyGroups(policy)];
-    return [
-      ...(addsResources(old, policy) ? pairWarnings(was, is, inventory) : []),
-      ...cloneWarnings(was, is),
-    ];
+    return [...(addsResources(old, policy) ? pairWarnings(was, is) : []), ...cloneWarnings(was, is)];
   });
 }
 
@@ -73,17 +62,9 @@ function addsResources(before: MscsPolicy, after: MscsPolicy): boolean {
   return known.size > 0 && namesOf(after).some((name) => !known.has(name));
 }
 
-function pairWarnings(before: MscsPolicy, after: MscsPolicy, { nodes }: Inventory): RefusalMessage[] {
+function pairWarnings(before: MscsPolicy, after: MscsPolicy): RefusalMessage[] {
   const model = compileCib(before);
   const added = newResources(after, { model, trials: noTrials, isOffline: () => false });
-  const outdated = nodes
-    .filter(
-      ({ name, agentVersion }) =>
-        /^0\.[12]\./.test(agentVersion) && after.nodes.some(({ node }) => node === name),
-    )
-    .map(({ name }) => name);
-  if (outdated.length > 0 && added.length > 0)
-    return [say("agent-without-trials", after.cluster, added, outdated)];
   return added.flatMap((resource) => {
     const { essential } = resource;
     // A new group has no clients to interrupt.

@@ -112,7 +112,7 @@ function stop(draft: Draft): CommandResult {
   if (intent.run === "suspended") return SUSPENDED;
   if (intent.run === "stopped") return ["already", "The host is already stopped."];
   const draining = intent.run === "draining";
-  halt(draft, "stopped by command");
+  halt(draft, stopCauses.stop);
   if (draining)
     return ["drain-stop", "The drain was interrupted, and the remaining connections were closed."];
   return ["ok", "The host has left the cluster."];
@@ -198,7 +198,7 @@ export function finishDrain(draft: Draft): void {
   if (s.clients.open?.count !== 0 || s.clients.open.at < s.kernel.drainingSince) return;
   const atRest = s.standing.stage === "joining" || hasConverged(s.standing);
   if (ownsAnything(s) || !atRest || allLingering(s) !== 0 || ownClaims(s) !== 0) return;
-  halt(draft, "drained");
+  halt(draft, stopCauses.drainstop);
   persistState(draft);
 }
 
@@ -206,4 +206,11 @@ function expireDrain(draft: Draft): void {
   const left = draft.s.intent.drain?.samples.at(-1)?.open ?? 0;
   halt(draft, `the drain deadline passed; the remaining ${left} connections were closed`);
   persistState(draft);
+}
+
+/** The `cause` of a host that a command has stopped. These are state words of the API. */
+const stopCauses = { stop: "stopped by command", drainstop: "drained" } as const;
+
+export function stopCommandOf(cause: string | null): keyof typeof stopCauses | null {
+  return cause === stopCauses.drainstop ? "drainstop" : cause === stopCauses.stop ? "stop" : null;
 }

@@ -52,8 +52,8 @@ export function pairQueries(options: MscsServiceOptions): PairQueries {
       const args = { enrolledAs: JSON.stringify(enrolledAs(options, node)) };
       const answer = await askNode(options, node, { verb: "mscs.adoption", args, read: readAdoption });
       if ("refusal" in answer) return { refusals: [answer.refusal] };
-      const { policy, fleetFile = "", ...report } = answer.value;
-      return { ...report, fleetFile: policy ? formatPair(policy) : fleetFile };
+      const { policy, ...report } = answer.value;
+      return { ...report, fleetFile: policy ? formatPair(policy) : "" };
     },
     async agents(cluster) {
       const policy = pairOf(fleetCache, cluster);

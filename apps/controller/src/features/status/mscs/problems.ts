@@ -102,8 +102,7 @@ function offlineMembers({ policy, live }: PairFacts): Draft[] {
 
 function quorumProblems({ policy, live }: PairFacts, { view, from }: ReportedView): Draft[] {
   const peer = peerOf(policy, from) ?? "the other node";
-  const isAccepted =
-    live.get(peer)?.online !== true && !isOutvoted(view) && view.isQuorumForced !== undefined;
+  const isAccepted = live.get(peer)?.online !== true && !isOutvoted(view);
   // A replica also needs proof that it has every commit, which quorum doesn't give it.
   const mayForce = isAccepted && !policy.groups.some(hasReplicatedDatabase);
   const witness = isOutvoted(view) ? null : (policy.witness?.node ?? null);

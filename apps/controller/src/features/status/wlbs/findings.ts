@@ -2,7 +2,6 @@
 
 import type { ClusterFinding } from "@bulkhead/api";
 import { formatList, groupBy } from "@bulkhead/core/fleet";
-import { peersOf } from "@bulkhead/core/released";
 import { findingKey } from "@bulkhead/core/stored";
 import type { HostProblem, WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { HostReport } from "../../../base/reports/host-reports.ts";
@@ -85,7 +84,7 @@ function joinedSentences(texts: readonly string[]): string {
 }
 
 function affectedHosts(policy: WlbsPolicy, reports: readonly HostFinding[]): string[] {
-  const affected = new Set(reports.flatMap(({ node, finding }) => [node, ...peersOf(finding)]));
+  const affected = new Set(reports.flatMap(({ node, finding }) => [node, ...(finding.peers ?? [])]));
   return policy.hosts.map(({ node }) => node).filter((node) => affected.has(node));
 }
 

@@ -13,10 +13,10 @@ import {
   type ProblemFacts,
   type Wording,
 } from "@bulkhead/core/problems";
-import { stopCommandOf, withActions } from "@bulkhead/core/released";
+import { withActions } from "@bulkhead/core/released";
 import { suspectOf, unitOf } from "@bulkhead/core/services";
 import { findingKey } from "@bulkhead/core/stored";
-import { formatRuleTarget, hasBadLink, isMissedByPeers } from "@bulkhead/core/wlbs";
+import { formatRuleTarget, hasBadLink, isMissedByPeers, stopCommandOf } from "@bulkhead/core/wlbs";
 
 type Cluster = Omit<WlbsSnapshot, "why">;
 /** `topic` and the host's name form the key. */
@@ -73,7 +73,7 @@ export function hostProblem(
     case "converged":
       return status.leaseAlive ? null : create("no-lease", "lease", { args });
     case "stopped": {
-      const by = awaitsSwitch(cluster) ? "switch" : stopCommandOf(status);
+      const by = awaitsSwitch(cluster) ? "switch" : stopCommandOf(status.cause);
       return create("host-stopped", "state", { since, args: { ...args, cause, by } });
     }
     case "suspended":

@@ -185,6 +185,7 @@ describe("findings", () => {
     text: `Frames to the cluster MAC 03:bf:c0:00:02:64 from the port of ${speaker} do not reach ${listener}.`,
     cure: "Let the switch flood this MAC.",
     evidence: [`heartbeats of ${speaker} arrive at ${listener}, its probe frames do not`],
+    peers: [speaker],
     since: 500,
   });
 
