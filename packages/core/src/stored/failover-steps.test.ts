@@ -22,5 +22,7 @@ it("reads the text of each step as the event that a new agent sends with it", ()
     addAlertSteps([], [{ at: 0, node: "db-1", status: 0, ...alert } as AlertEvent], about),
   );
   expect(new Set(steps.map(({ event }) => event?.code)).size).toBe(14);
-  expect(withStepEvents({ steps: steps.map(({ event: _, ...step }) => step) })).toEqual({ steps });
+  expect(withStepEvents({ steps: steps.map(({ at, node, text }) => ({ at, node, text })) })).toEqual({
+    steps,
+  });
 });

@@ -1,6 +1,7 @@
 /** No deployment is undone unnoticed: outdated files are detected, changes can be merged, and any revision can be restored. */
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { present } from "@bulkhead/core/fleet";
 import { beforeAll, expect, it } from "vitest";
 import { commandLine, terminal } from "../../testing/command-line.ts";
 import { fleetYaml } from "../../testing/fleet-file.ts";
@@ -22,10 +23,16 @@ const current = async () => (await story.rig.query<Outputs["intent"]["current"]>
 const plan = async (input: object) => (await story.rig.mutate<Plan>("plans.create", input)).data;
 
 let begun = "";
+let begunId = "";
 beforeAll(async () => {
   await story.deployAll();
   await story.rig.deploy(first);
   begun = (await current()).planHash ?? "";
+  const deployed = (await story.rig.query<Outputs["deployments"]["list"]>("deployments.list", {})).data;
+  begunId = present(
+    deployed.find(({ planHash }) => planHash === begun),
+    "the deployment",
+  ).id.slice(0, 8);
   await story.rig.deploy(theirs);
 }, 60_000);
 
@@ -55,7 +62,7 @@ it("uses the editor's base revision to detect conflicting changes to the same fi
     merged: null,
     conflicts: expect.arrayContaining(["wlbs.web.heartbeat.periodMs"]),
   });
-  const refused = await bulkhead(["apply", "-f", "-", "--merge", "--base", begun.slice(0, 12)], slow);
+  const refused = await bulkhead(["apply", "-f", "-", "--merge", "--base", begunId], slow);
   expect(refused).toMatchObject({
     code: 1,
     err: expect.stringContaining("Your changes conflict with those by local CLI"),
@@ -71,9 +78,8 @@ it("apply --merge keeps both changes", async () => {
 
 it("restore redeploys a revision with the usual checks", async () => {
   const { out } = await bulkhead(["history"]);
-  const deployed = (await story.rig.query<Outputs["deployments"]["list"]>("deployments.list", {})).data;
-  expect(out).toContain(deployed.find(({ planHash }) => planHash === begun)?.id.slice(0, 8));
-  expect(await bulkhead(["restore", begun.slice(0, 12), "--no-wait"])).toMatchObject({ code: 0 });
+  expect(out).toContain(begunId);
+  expect(await bulkhead(["restore", begunId, "--no-wait"])).toMatchObject({ code: 0 });
   expect((await current()).yaml).toBe(first);
   const unknown = await bulkhead(["restore", "000000000000"]);
   expect(unknown).toMatchObject({

@@ -29,10 +29,11 @@ it("adds the events to stored failovers, once per database", async () => {
   const stored = async () => {
     await story.rig.restart();
     const { data } = await story.rig.query<Outputs["mscs"]["history"]>("mscs.history", { cluster: "data" });
-    return data.map(({ outage: _, ...record }) => record);
+    return data;
   };
+  const outage = { ms: 900, isOngoing: false };
   await story.store((tx) => tx.mscs.endFailover("data", failover));
-  expect(await stored()).toEqual([failover]);
+  expect(await stored()).toEqual([{ ...failover, outage }]);
   // A database of an earlier version has no mark.
   await story.store((tx) => tx.settings.set("migrated failovers", "false"));
   const [fenced, online] = failover.steps;
@@ -40,5 +41,5 @@ it("adds the events to stored failovers, once per database", async () => {
     { ...fenced, event: { code: "fenced", subject: "db-2" } },
     { ...online, event: { code: "online", subject: "ip" } },
   ];
-  expect(await stored()).toEqual([{ ...failover, steps }]);
+  expect(await stored()).toEqual([{ ...failover, outage, steps }]);
 });
