@@ -44,7 +44,7 @@ const readingOthers = [
 const filesWith = (find: (text: string) => string[]): string[] =>
   sourceFiles()
     .filter(({ name }) => /^(packages|apps|agents)\//.test(name) && !isTest(name))
-    .filter(({ name }) => !/^(packages\/(core\/src\/(released|stored)|testkit)|apps\/lab)\//.test(name))
+    .filter(({ name }) => !/^(packages\/(core\/src\/stored|testkit)|apps\/lab)\//.test(name))
     .filter(({ text }) => find(text).length > 0)
     .map(({ name }) => name);
 
@@ -103,6 +103,7 @@ const exceptions = {
     "packages/pacemaker/src/live/failure-log.ts",
     "packages/spec/src/document/fleet-document.ts",
   ],
+  "omits a command that a button beside it runs": ["packages/core/src/fixes/with-actions.ts"],
   "compares serialized data": ["packages/core/src/mscs/history/history.ts"],
 };
 

@@ -2,7 +2,7 @@
 
 import { controlPermission } from "@bulkhead/api/conditions";
 import { shellWord } from "@bulkhead/core/fleet";
-import { withActions } from "@bulkhead/core/released";
+import { withActions } from "@bulkhead/core/problems";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { State, type StateRole } from "@bulkhead/ui/state.tsx";

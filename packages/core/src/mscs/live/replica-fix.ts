@@ -2,8 +2,8 @@
 
 import type { Fix } from "../../fixes/fix.ts";
 import type { FixAction } from "../../fixes/fix-action.ts";
+import { withActions } from "../../fixes/with-actions.ts";
 import { withPeriod } from "../../fleet/index.ts";
-import { withActions } from "../../released/messages.ts";
 import type { InstanceView, ResourceView } from "./view.ts";
 
 export const replicaAdvice = ["none", "recopy", "promote", "confirmOff"] as const;

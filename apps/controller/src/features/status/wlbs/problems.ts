@@ -12,8 +12,8 @@ import {
   type Problem,
   type ProblemFacts,
   type Wording,
+  withActions,
 } from "@bulkhead/core/problems";
-import { withActions } from "@bulkhead/core/released";
 import { suspectOf, unitOf } from "@bulkhead/core/services";
 import { findingKey } from "@bulkhead/core/stored";
 import { formatRuleTarget, hasBadLink, isMissedByPeers, stopCommandOf } from "@bulkhead/core/wlbs";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { withActions } from "./messages.ts";
+import { withActions } from "./with-actions.ts";
 
 const db = { kind: "resource", cluster: "data", group: "sql", resource: "db" } as const;
 

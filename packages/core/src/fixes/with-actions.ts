@@ -1,8 +1,7 @@
-/** Takes apart the messages that arrive as one string: those of resource agents, and the stored steps of jobs. */
-import { midSentence, type WrittenFix } from "../fixes/fix.ts";
-import { describeAction, type FixAction } from "../fixes/fix-action.ts";
+/** Adds buttons to a fix that arrives as one string, from a node or a stored job. Only the text changes here: the caller chooses the buttons. */
+import { midSentence, type WrittenFix } from "./fix.ts";
+import { describeAction, type FixAction } from "./fix-action.ts";
 
-/** A message from a node or a stored job, with exactly these buttons, whatever it quotes. */
 export function withActions(message: string, actions: FixAction[]): WrittenFix {
   if (actions.length === 0) return { fix: message };
   const advice = actions.reduce(withoutCommand, message);
