@@ -2,6 +2,7 @@
  * The data that each release stored, written by that release's own code in a lab (`e2e/src/fixtures`). A fixture has the controller's
  * backup, the nodes' files, and the release's own API responses to compare with. All keys and passwords in it are throwaway.
  */
+import assert from "node:assert/strict";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -46,11 +47,19 @@ export const backupOf = (version: string): string => join(fixturesDirectory, ver
 const readJson = (version: string, name: string): unknown =>
   JSON.parse(gunzipSync(readFileSync(join(fixturesDirectory, version, name))).toString());
 
-export const reportOf = (version: string): ReleaseReport => readJson(version, "report.json.gz") as ReleaseReport;
+export const reportOf = (version: string): ReleaseReport =>
+  readJson(version, "report.json.gz") as ReleaseReport;
 
-/** By name: web-1, web-2, db-1, db-2 and witness-1. */
-export const nodesOf = (version: string): Record<string, StoredNode> =>
-  readJson(version, "nodes.json.gz") as Record<string, StoredNode>;
+type StoredNodes = Record<"web-1" | "web-2" | "db-1" | "db-2" | "witness-1", StoredNode>;
+
+export const nodesOf = (version: string): StoredNodes => readJson(version, "nodes.json.gz") as StoredNodes;
+
+/** The content of a state file in `/var/lib/bulkhead`, as the release wrote it. Its first line is a checksum. */
+export function storedJson<T>({ files }: StoredNode, name: string): T {
+  const text = files[`/var/lib/bulkhead/${name}`];
+  assert(text !== undefined, `The node has no ${name}.`);
+  return JSON.parse(text.slice(text.indexOf("\n"))) as T;
+}
 
 /** Writes a node's files below `root`. */
 export function unpackNode({ files }: StoredNode, root: string): void {
