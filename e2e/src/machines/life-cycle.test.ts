@@ -1,14 +1,13 @@
 /** The life cycle of fresh machines, from installation to uninstall, using only the manual's commands. */
-import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { groupOwner, servedBy, steadyTraffic, waitForHealthyPair } from "../fleet.ts";
-import { data, inNode, lab, until, url, vip } from "../system.ts";
+import { inNode, lab, until, vip } from "../system.ts";
 import { runPlaybook } from "./ansible.ts";
 import type { Background } from "./background.ts";
 import { bareSystem } from "./bare-system.ts";
 import { captureState, differences, type MachineState } from "./machine-state.ts";
 import { command, databaseCommands, installCommandFor, roles, unusedCommands } from "./manual.ts";
-import { firstRelease, hasRelease, startRelease } from "./released.ts";
+import { hasRelease, startRelease } from "./released.ts";
 import {
   apply,
   applyFirstFleet,
@@ -17,7 +16,6 @@ import {
   install,
   installPackages,
   isControllerUp,
-  publicUrl,
   reboot,
   risksFromDoctor,
   runInTerminal,
@@ -36,7 +34,7 @@ const front = ["web-1", "web-2"];
 const pair = ["db-1", "db-2"];
 const all = [...front, ...pair, "witness-1"];
 
-/** A fleet file with only a front tier, as written for release 0.1. */
+/** A fleet file with only a front tier. */
 const frontTierOnly = `
 version: 1
 wlbs:
@@ -63,15 +61,8 @@ describe(`fresh machines ${suite}`.trim(), () => {
   beforeAll(async () => {
     if (suite !== "") system = await bareSystem(suite);
     machines = startMachines("--system", system);
-    const release = {
-      release: firstRelease,
-      directory: join(data, "released"),
-      data,
-      port: new URL(url).port,
-      publicUrl,
-    };
     const [released] = await Promise.all([
-      hasRelease ? startRelease(release) : null,
+      hasRelease ? startRelease() : null,
       machines.waitForLine('"ready":true'),
     ]);
     controller = released ?? (await startController());

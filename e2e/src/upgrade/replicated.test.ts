@@ -1,18 +1,16 @@
 /** Upgrades a replicated pair one node at a time under a writer, and fails over between the two versions. */
-import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { longestGap, startWriter } from "../faults/observers.ts";
 import { deploy, owner, pairView, withoutFencing } from "../fleet.ts";
 import type { Background } from "../machines/background.ts";
-import { hasFile, releasedFile, startRelease } from "../machines/released.ts";
+import { release, releasedFile, startRelease } from "../machines/released.ts";
 import {
   apply,
   bootOnly,
   enroll,
   expectSuccess,
   isControllerUp,
-  publicUrl,
   startController,
   startMachines,
   tokenFromApi,
@@ -30,22 +28,17 @@ import {
   sh,
   whileWriting,
 } from "../replicated/pair.ts";
-import { bulkhead, data, until, url } from "../system.ts";
+import { bulkhead, until } from "../system.ts";
 
-const release = process.env["BULKHEAD_RELEASE"] ?? "";
 const all = [...nodes, "witness-1"];
-const canSkipFencing = await hasFile(release, "agents/mscs/ocf/replicated/term.sh");
 
 /** That release's replicated lab pair, without the front tier. */
 async function releasedFleet(): Promise<string> {
-  const groups = await releasedFile(release, "apps/lab/fleet-replicated.yaml");
-  return (await releasedFile(release, "apps/lab/fleet.yaml"))
+  const groups = await releasedFile("apps/lab/fleet-replicated.yaml");
+  return (await releasedFile("apps/lab/fleet.yaml"))
     .replace(/^wlbs:.*?(?=^mscs:)/ms, "")
     .replace(/^ {4}groups:.*/ms, `    tokenMs: 3000\n${groups}`);
 }
-
-const withoutWaiting = (yaml: string): string =>
-  withoutFencing(yaml).replace(/type: replicatedPostgresql(?!.*waitForFencing)/, "$&, waitForFencing: false");
 
 const onBoth = (script: string): Promise<string[]> => Promise.all(nodes.map((node) => sh(node, script)));
 
@@ -88,8 +81,7 @@ describe(`an upgrade of a replicated pair from ${release}`, () => {
 
   beforeAll(async () => {
     machines = startMachines("--pairs", "replicated");
-    const directory = join(data, "released");
-    controller = await startRelease({ release, directory, data, port: new URL(url).port, publicUrl });
+    controller = await startRelease();
     await bootOnly(machines, all);
     await until("the released controller to respond", isControllerUp, 120_000);
     await Promise.all(all.map(async (node) => enroll(node, await tokenFromApi(node))));
@@ -132,11 +124,6 @@ describe(`an upgrade of a replicated pair from ${release}`, () => {
     }),
   );
 
-  if (!canSkipFencing)
-    it("keeps waiting for fencing while the agents differ", async () => {
-      await expect(deploy(withoutWaiting)).rejects.toThrow("B-agent");
-    });
-
   it("updates the primary's node without restarting a server", async () => {
     expect(await resourceAgentVersions()).toBe(2);
     await expectNoRestart(() => expectSuccess(bulkhead("nodes", "update", "db-1", "witness-1")));
@@ -145,6 +132,5 @@ describe(`an upgrade of a replicated pair from ${release}`, () => {
 
   it("moves a primary that the released agent promoted", () => moveTo("db-2"));
 
-  it("stops waiting for fencing without restarting a server", () =>
-    expectNoRestart(() => deploy(withoutWaiting)));
+  it("removes the fencing without restarting a server", () => expectNoRestart(() => deploy(withoutFencing)));
 });

@@ -5,36 +5,26 @@ import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { groupOwner, servedBy, waitForHealthyPair, webHosts } from "../fleet.ts";
 import type { Background } from "../machines/background.ts";
-import { firstRelease, hasRelease, releasedFile, startRelease } from "../machines/released.ts";
+import { hasRelease, release, releasedCli, releasedFile, startRelease } from "../machines/released.ts";
 import {
   apply,
   enroll,
   expectSuccess,
-  install,
   isControllerUp,
-  publicUrl,
   startController,
   startMachines,
   startRequests,
   tokenFromApi,
   waitUntilOnline,
 } from "../machines/steps.ts";
-import { bulkhead, data, inClient, inNode, runProgram, until, url } from "../system.ts";
+import { bulkhead, data, inClient, inNode, until } from "../system.ts";
 
-const release = process.env["BULKHEAD_RELEASE"] ?? firstRelease;
 const pair = ["db-1", "db-2"];
 const all = [...webHosts, ...pair, "witness-1"];
-const directory = join(data, "released");
-
-/** Runs that release's command line, and returns its output. */
-function releasedCli(...args: string[]): Promise<string> {
-  const program = join(directory, "apps/cli/bin/bulkhead.mjs");
-  return expectSuccess(runProgram(process.execPath, [program, "--data", data, ...args]));
-}
 
 /** That release's lab fleet, with the distribution's disk agent in one group and an IPv6 address in the other. */
 async function releasedFleet(): Promise<string> {
-  const yaml = await releasedFile(release, "apps/lab/fleet.yaml");
+  const yaml = await releasedFile("apps/lab/fleet.yaml");
   return yaml
     .replace(", quickMount: true", "")
     .replace(
@@ -42,15 +32,6 @@ async function releasedFleet(): Promise<string> {
       '      six: { subnet: "fd77::/64", role: client }\n    tokenMs: 3000\n$&',
     )
     .replace(/^( +)broker:/m, '$1six: { type: ipAddress, address: "fd77::51/64" }\n$&');
-}
-
-/** Release 0.1 can form a pair only if its unit's sandbox lets it install resource agents and see the disks. */
-function loosenUnit(node: string): Promise<string> {
-  const directory = "/run/systemd/system/bulkhead-agent.service.d";
-  const script = `mkdir -p ${directory}; cat > ${directory}/loose.conf`;
-  return expectSuccess(
-    inNode(node, ["sh", "-c", script], "[Service]\nProtectSystem=no\nPrivateDevices=no\n"),
-  );
 }
 
 /** A fingerprint that changes if a server restarts or a disk is remounted. */
@@ -100,28 +81,25 @@ describe.skipIf(!hasRelease)(`an upgrade from ${release}${skipReason}`, () => {
   let controller: Background;
 
   /** Runs `change` under traffic, and expects that no client and no group notices. */
-  async function expectNoDisruption(change: () => Promise<void>): Promise<void> {
+  async function expectNoDisruption(change: () => Promise<unknown>): Promise<void> {
     const before = await running();
+    expect(before.join()).toContain(" /srv/sql ");
     const [visited, committed] = await Promise.all([startRequests(), commits()]);
     await change();
     await settled();
     expect(await visited()).toMatch(/^0 of /);
-    expect(await committed()).toMatchObject({ missing: [] });
+    expect(await committed()).toMatchObject({ unknown: 0, missing: [] });
     expect(await running()).toEqual(before);
   }
 
-  /** Agent 0.1 can be updated only by the install command. */
-  async function update(...nodes: string[]): Promise<void> {
-    if (release !== firstRelease) await expectSuccess(bulkhead("nodes", "update", ...nodes));
-    else for (const node of nodes) await install(node);
-  }
+  const update = (...nodes: string[]): Promise<string> =>
+    expectSuccess(bulkhead("nodes", "update", ...nodes));
 
   beforeAll(async () => {
     machines = startMachines();
-    controller = await startRelease({ release, directory, data, port: new URL(url).port, publicUrl });
+    controller = await startRelease();
     await machines.waitForLine('"ready":true');
     await until("the released controller to respond", isControllerUp, 120_000);
-    if (release === firstRelease) await Promise.all([...pair, "witness-1"].map(loosenUnit));
     await Promise.all(all.map(async (node) => enroll(node, await tokenFromApi(node))));
     await waitUntilOnline(all);
     await apply(await releasedFleet());
@@ -170,11 +148,8 @@ describe.skipIf(!hasRelease)(`an upgrade from ${release}${skipReason}`, () => {
     expect(await visited()).toMatch(/^0 of /);
   });
 
-  it("updates the other agents, which then raise the revision of the CIB", () =>
-    expectNoDisruption(async () => {
-      await update("web-2", "web-3", "db-2", "witness-1");
-      await expect.poll(configuration, { timeout: 120_000, interval: 1000 }).toContain('type="gate"');
-    }));
+  it("updates the other agents", () =>
+    expectNoDisruption(() => update("web-2", "web-3", "db-2", "witness-1")));
 
   it("releases the disk of a group that was started before the upgrade, even if a container holds it", async () => {
     const container =

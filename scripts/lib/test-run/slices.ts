@@ -2,7 +2,7 @@
 import { distributionOf } from "../../../packages/core/src/fleet/distributions.ts";
 import { osRelease } from "../apt.ts";
 import { findChromium } from "../chromium.ts";
-import { releases } from "../releases.ts";
+import { latestRelease } from "../releases.ts";
 import { runtimeNode } from "../setup.ts";
 import { filesWithLongVariants } from "./long-variants.ts";
 import type { Part } from "./part.ts";
@@ -180,6 +180,7 @@ function onBareSystem(variant: string): Part[] {
     slice(`machines-${variant}`, `From install to uninstall on ${variant}`, {
       ...machines,
       files: ["life-cycle"],
+      env: { BULKHEAD_RELEASE: latestRelease.commit },
     }),
     slice(`production-${variant}`, `The path to production on ${variant}`, {
       ...machines,
@@ -327,18 +328,16 @@ export const slices: readonly Part[] = [
     programs: { pgbackrest: "pgbackrest" },
   }),
   slice("adoption", "Adoption of a running cluster", { folder: "adoption", pairs: "by-hand" }),
-  ...releases.map(({ version, commit }) =>
-    slice(`upgrade-${version}`, `An upgrade from ${version}`, {
-      folder: "upgrade",
-      variant: commit,
-      env: { BULKHEAD_RELEASE: commit },
-    }),
-  ),
+  slice(`upgrade-${latestRelease.version}`, `An upgrade from ${latestRelease.version}`, {
+    folder: "upgrade",
+    variant: latestRelease.commit,
+    env: { BULKHEAD_RELEASE: latestRelease.commit },
+  }),
   slice("upgrade-package", "An upgrade of a site by the package, under load", {
     folder: "bare-debian",
     files: ["upgrade.long"],
     variant: "trixie",
-    env: { BULKHEAD_RELEASE: releases.at(-1)?.commit },
+    env: { BULKHEAD_RELEASE: latestRelease.commit },
     programs: { ...ansible, ...systemBuilder },
   }),
   ...["bookworm", "trixie"].flatMap(onBareSystem),
