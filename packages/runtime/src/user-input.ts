@@ -8,17 +8,22 @@ const inputBytesMax = 1024 * 1024;
 const tooLarge = (name: string): Error =>
   Object.assign(new Error(`Cannot read ${name}: it is larger than 1 MB.`), { code: "larger than 1 MB" });
 
-/** Reads a file, or an open descriptor, as text. Throws once it is larger than 1 MB, so endless input cannot hang a command. */
+/** Reads a file, or an open descriptor, as text. */
 export function readLimited(
   file: string | number,
   name = file === 0 ? "standard input" : String(file),
 ): string {
+  return decodeText(readLimitedBytes(file, name), name);
+}
+
+/** Throws once the input is larger than 1 MB, so endless input cannot hang a command. */
+export function readLimitedBytes(file: string | number, name: string): Buffer {
   const descriptor = typeof file === "number" ? file : openSync(file, "r");
   try {
     const bytes = Buffer.alloc(inputBytesMax + 1);
     for (let length = 0; length < bytes.length; ) {
       const read = readSync(descriptor, bytes, length, bytes.length - length, null);
-      if (read === 0) return decodeText(bytes.subarray(0, length), name);
+      if (read === 0) return bytes.subarray(0, length);
       length += read;
     }
     throw tooLarge(name);

@@ -4,7 +4,7 @@ import { closeSync, ftruncateSync, openSync } from "node:fs";
 import { dirname } from "node:path";
 import { nightlyBackupDirectory } from "@bulkhead/core/doctor";
 import { createLogger, systemClock } from "@bulkhead/runtime";
-import { readLimited } from "@bulkhead/runtime/user-input";
+import { readLimitedBytes } from "@bulkhead/runtime/user-input";
 import { StartupError } from "../base/startup-error.ts";
 import { explainSystemError } from "../base/system-errors.ts";
 import { explainDatabaseError } from "../server/database.ts";
@@ -113,13 +113,14 @@ function openFile(file: string, flags: "wx" | "r"): number {
   }
 }
 
-async function passphraseOf(
+export async function passphraseOf(
   { passphraseFile, terminal }: Pick<BackupArguments, "passphraseFile" | "terminal">,
   isNew: boolean,
 ): Promise<string> {
   if (passphraseFile !== undefined) {
     const descriptor = openFile(passphraseFile, "r");
-    const text = readLimited(descriptor, passphraseFile).trim();
+    // The file can be random bytes, and must give the same passphrase as when the backup was made.
+    const text = readLimitedBytes(descriptor, passphraseFile).toString().trim();
     closeSync(descriptor);
     return text;
   }
