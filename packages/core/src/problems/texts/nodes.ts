@@ -112,7 +112,7 @@ export const nodeTexts = {
   "node-not-reporting": notReporting,
   "agent-unsupported": ({ node, version }: OfNode & { version: string }) => ({
     message: `The controller refuses the agent on ${node}, because version ${version} is older than 0.6.0.`,
-    fix: `Run the install command on ${node} again: curl -fsSL CONTROLLER_URL/install.sh | sudo sh. It needs no token, and services keep running.`,
+    fix: `Run the install command on ${node} again: curl -fsSL CONTROLLER_URL/install.sh | sudo sh. It needs no token, and services keep running. In a pair, do so on both nodes before you move a group.`,
   }),
   "node-uninstalled": ({ node, cluster }: OfNode & { cluster: string | null }) => ({
     message: `The agent on ${node} was uninstalled.`,
