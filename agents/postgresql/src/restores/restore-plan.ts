@@ -89,12 +89,12 @@ export async function planRestore(
     return null;
   });
   const server = { programs, port: place.port, socketDirectory: paths.sockets };
-  // A server that is down has nothing to list.
+  // A restore must also work while the server is down.
   const dependents = await queryLocally<Pick<Plan, "slots" | "subscriptions">>(
     run,
     server,
     dependentsSql,
-  ).catch(() => ({ slots: [], subscriptions: [] }));
+  ).catch(() => ({ slots: null, subscriptions: null }));
   return {
     backup: backup.label,
     backupAt: backup.finishedAt,

@@ -1,11 +1,12 @@
 /** Turns the state of a group's backup into a problem or a risk. */
 import { type Fix, fixTo, fixWith } from "../fixes/fix.ts";
-import { backupPort, defineMessages, render, shellWord } from "../fleet/index.ts";
+import { backupPort, defineMessages, render } from "../fleet/index.ts";
 import { bytes } from "../format/format.ts";
 import {
   type BackupFailure,
   type BackupState,
   type BackupStatus,
+  foreignFix,
   type MscsGroup,
   versionTrouble,
 } from "../mscs/index.ts";
@@ -24,14 +25,6 @@ const problems: Partial<Record<BackupState["state"], [ProblemCode, string]>> = {
   "wal-gap": ["backup-unusable", "Check archive_command on both nodes, and take a new backup."],
   unreadable: ["backup-unreadable", "Check the repository, and that both nodes can read it."],
 };
-
-/** `otherStanza` has newer backups than the database's own. */
-export function foreignFix(id: string, otherStanza: string | null): string {
-  const choose = (stanza: string): string =>
-    `bulkhead database backup --stanza ${shellWord(stanza)} ${shellWord(id)}`;
-  const back = otherStanza === null ? "use" : `run ${choose(otherStanza)}, and then use`;
-  return `To get that database back, ${back} bulkhead database restore. To back up this one instead, run ${choose("NAME")} with a new name.`;
-}
 
 /** For the backups that Bulkhead takes. */
 function managedFix(

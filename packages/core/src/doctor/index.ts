@@ -1,6 +1,7 @@
 /** The readiness report: problems, validation, plan warnings and risks in one list. See docs/guides/readiness.md. */
 
-export * from "./backups.ts";
+export * from "./backup-watch.ts";
+export { backupRisks, unprovenRestoreRisk } from "./backups.ts";
 export { blindSpotRisks } from "./blind-spots.ts";
 export * from "./controller.ts";
 export { databaseProblems } from "./database-problems.ts";

@@ -17,6 +17,7 @@ export * from "./backups/record.ts";
 export type * from "./backups/report.ts";
 export * from "./backups/restorable.ts";
 export * from "./backups/restore-choice.ts";
+export * from "./backups/restore-consequences.ts";
 export * from "./backups/room.ts";
 export * from "./backups/setup-check.ts";
 export * from "./backups/stanzas.ts";
@@ -44,6 +45,7 @@ export * from "./commands/table.ts";
 export * from "./databases/clients.ts";
 export * from "./databases/config-syntax.ts";
 export * from "./databases/cutover.ts";
+export * from "./databases/database.ts";
 export * from "./databases/declared.ts";
 export {
   databaseNameHint,
@@ -52,6 +54,8 @@ export {
   secretOnly,
   sourceName,
 } from "./databases/fields.ts";
+export * from "./databases/job-refusals.ts";
+export * from "./databases/job-steps.ts";
 export * from "./databases/lockouts.ts";
 export type * from "./databases/messages.ts";
 export * from "./databases/move-in/compare.ts";
@@ -62,10 +66,12 @@ export { collationsOf } from "./databases/move-in/sort-order.ts";
 export {
   mergedComparison,
   type NodeComparison,
+  type Objection,
   refuseDifferences,
   refuseUnchecked,
 } from "./databases/move-in/verdict.ts";
 export * from "./databases/readings.ts";
+export * from "./databases/restart.ts";
 export { restartNeed } from "./databases/setting-names.ts";
 export * from "./databases/trial.ts";
 export * from "./fencing/attempts.ts";

@@ -2,16 +2,18 @@
 import type { WatchResult } from "@bulkhead/core/deployments";
 import { getOwn, isSameJson, type Message, paragraph, render, verbatim } from "@bulkhead/core/fleet";
 import {
+  type DatabaseOutcome,
   type DeclaredChange,
   declaredChanges,
   declaredDatabases,
   type MscsPolicy,
+  type RestartProgress,
 } from "@bulkhead/core/mscs";
 import type { JobStepRow } from "@bulkhead/db";
 import type { Job } from "../jobs/job-kind.ts";
 import type { LaneResult } from "./lane-run.ts";
 import { issuedPolicy, type ProgressSources } from "./node-progress.ts";
-import { type LaneDatabases, laneDataOf, type RestartProgress, type Rollout } from "./rollout-job.ts";
+import { type LaneDatabases, laneDataOf, type Rollout } from "./rollout-job.ts";
 
 export interface SettingsChange {
   pair: MscsPolicy;
@@ -26,11 +28,6 @@ export interface DatabaseWork {
   progress: RestartProgress | undefined;
   save(change: { activity?: Message; progress?: RestartProgress }): Promise<void>;
 }
-
-/** `blocked`: nothing is broken, but the work could not be finished. */
-export type DatabaseOutcome =
-  | { result: "done"; message?: Message }
-  | { result: "blocked" | "harmed"; message: Message };
 
 export type ApplySettings = (change: SettingsChange, work: DatabaseWork) => Promise<DatabaseOutcome>;
 

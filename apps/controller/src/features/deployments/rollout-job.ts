@@ -1,7 +1,9 @@
 /** Creates the job that rolls a deployment out. It has the deployment's ID, and one step per lane. */
+
 import type { Baseline, WatchResult } from "@bulkhead/core/deployments";
 import { getOwn } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
+import type { RestartProgress } from "@bulkhead/core/mscs";
 import { clustersOfNode, type Plan } from "@bulkhead/core/plan";
 import type { Db, DeploymentRow, JobRow, JobStepRow, Tx } from "@bulkhead/db";
 import { type NewStep, newJob } from "../jobs/job-kind.ts";
@@ -49,13 +51,6 @@ export interface RollbackRequest {
 }
 
 /** Stored before a database's first server is restarted. */
-export interface RestartProgress {
-  /** Null if only standbys restart. */
-  move: { to: string } | null;
-  /** When the server of each node that is to restart had started. */
-  startedAt: Record<string, number>;
-}
-
 /** Present once a pair's nodes have the policy, if its databases must load new settings. */
 export interface LaneDatabases {
   /** The lane's result so far. */

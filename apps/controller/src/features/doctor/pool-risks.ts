@@ -3,7 +3,7 @@ import { poolRisks, type Risk, type ServerSessions } from "@bulkhead/core/doctor
 import { poolAddresses } from "@bulkhead/core/pools";
 import type { Place } from "@bulkhead/core/problems";
 import { askDatabase } from "../nodes/ask-database.ts";
-import { deployedDatabases, stateOf, targetOf } from "../postgresql/catalog.ts";
+import { deployedDatabases, observe } from "../postgresql/catalog.ts";
 import type { Sources } from "./sources.ts";
 
 const timeoutMs = 10_000;
@@ -17,9 +17,9 @@ export async function inspectPools(sources: Sources, place: Place): Promise<Risk
   );
   const servers = deployedDatabases(sources.fleetCache).map(async (database): Promise<ServerSessions[]> => {
     const addresses = poolAddresses([database.group]);
-    const node = addresses.some((address) => used.has(address)) ? stateOf(sources, database).primary : null;
-    if (node === null) return [];
-    const request = { ask: "sessionState", ...targetOf(database) } as const;
+    const node = addresses.some((address) => used.has(address)) ? observe(sources, database)?.primary : null;
+    if (!node) return [];
+    const request = { ask: "sessionState", ...database.target } as const;
     // Agents up to 0.5 refuse the request. The general note about transaction pooling then remains.
     const answer = await askDatabase({ ...sources, hub }, { node, timeoutMs }, request);
     return answer.ok ? [{ ...answer.value, addresses }] : [];

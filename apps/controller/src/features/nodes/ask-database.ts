@@ -15,10 +15,25 @@ export interface AskSources extends Pick<Base, "live" | "fleetCache"> {
   hub: Pick<NodesFeature["hub"], "command" | "isOnline">;
 }
 
-/** With `offline`, nothing was sent. Other codes are the node's, and `timeout` leaves the outcome unknown. */
+/** With `offline` and `old-agent`, nothing was sent. Other codes are the node's, and `timeout` leaves the outcome unknown. */
 export type Asked<Ask extends DatabaseRequest["ask"]> =
   | { ok: true; value: DatabaseAnswer<Ask> }
-  | { ok: false; code: CommandResult["code"] | "offline" | "unreadable"; message: string };
+  | { ok: false; code: CommandResult["code"] | "offline" | "old-agent" | "unreadable"; message: string };
+
+/** An agent of level 1 answers none of these, or answers in another form. */
+const newerRequests: readonly DatabaseRequest["ask"][] = [
+  "backupCheck",
+  "backupStatus",
+  "compare",
+  "planRestore",
+  "restorable",
+  "room",
+  "stanzas",
+];
+
+export function hasOutdatedAgent({ live }: Pick<Base, "live">, node: string): boolean {
+  return live.get(node)?.agentLevel === 1;
+}
 
 /** Never rejects. `password` is sealed to the node, whose handler gets it as the argument `password`. */
 export async function askDatabase<Request extends DatabaseRequest>(
@@ -30,6 +45,8 @@ export async function askDatabase<Request extends DatabaseRequest>(
   const inventory = live.get(node)?.inventory;
   if (!hub.isOnline(node) || !inventory)
     return { ok: false, code: "offline", message: `${node} is not connected to the controller.` };
+  if (newerRequests.includes(request.ask) && hasOutdatedAgent({ live }, node))
+    return { ok: false, code: "old-agent", message: `The agent on ${node} is too old. Update it.` };
   const text = JSON.stringify(request);
   if (text.length > argumentLengthMax)
     return { ok: false, code: "bad-params", message: `The request is too large for the agent on ${node}.` };

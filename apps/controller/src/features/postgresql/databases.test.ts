@@ -99,11 +99,25 @@ describe("status", () => {
     });
   });
 
+  it("writes nothing to a primary that is reported without quorum", async () => {
+    pair.hasQuorum = false;
+    pair.report();
+    await passTime(story, 1_500);
+    const { message } = await story.rig.mutate("databases.create", { ...sql, name: "app" });
+    pair.hasQuorum = true;
+    pair.report();
+    await passTime(story, 1_500);
+    expect([message, asked("create")]).toEqual([expect.stringContaining("has no primary"), []]);
+  });
+
   it("creates a user, whose password only the caller and the primary get", async () => {
     const { data } = await story.rig.mutate<{ uri: string }>("databases.create", { ...sql, name: "app" });
     const [{ node, password = "" } = {}] = asked("create");
     expect([node, data.uri]).toEqual(["db-1", `postgresql://app:${password}@10.77.0.50:5432/app`]);
-    expect(await story.auditOf("database.create")).toHaveLength(1);
+    expect((await story.auditOf("database.create")).map(({ outcome }) => outcome).sort()).toEqual([
+      "done",
+      "refused",
+    ]);
     const { data: log } = await story.rig.query("audit.list", { limit: 500 });
     expect(JSON.stringify([log, story.agent("db-1").commands])).not.toContain(password);
   });
@@ -174,6 +188,14 @@ describe("settings", () => {
     expect(await finished(job.id)).toMatchObject({ kind: "database", state: "done" });
     expect(pair.events).toEqual([`restart ${to}`, `move ${to}`]);
     expect((await problems()).map(({ code }) => code)).not.toContain("restart-pending");
+  });
+
+  it("sends a refused move again", async () => {
+    const to = standby();
+    pair.refusedMoves = 1;
+    const { data: job } = await story.rig.mutate<JobView>("databases.restart", sql);
+    expect(await finished(job.id)).toMatchObject({ state: "done" });
+    expect(pair.events).toEqual([`restart ${to}`, "refused move", `move ${to}`]);
   });
 
   it("continues after the controller has restarted, without repeating a step", async () => {
@@ -272,6 +294,19 @@ describe("a source", () => {
     pair.report();
     await passTime(story, 1_000);
   });
+});
+
+it("warns of each machine that a new repository's check could not ask", async () => {
+  await story.rig.mutate("secrets.set", { cluster: "data", name: "key", value: "invented-2" });
+  const unchecked = async (backup: string) => {
+    const { report } = await plan(file("settings: { max_connections: 300 }", backup));
+    expect(report.plan).not.toBeNull();
+    return report.refusals.filter(({ rule }) => rule === "B-backup").map(({ message }) => message);
+  };
+  expect(await unchecked('backup: { machine: web-3, encryptionKey: "${secret:key}" }')).toEqual(
+    ["web-3", "db-1", "db-2"].map((node) => `${node} could not be checked for the backups of data/sql`),
+  );
+  expect(await unchecked("")).toEqual([]);
 });
 
 it("gives a spare backup machine the key and a certificate, in the pair's lane", async () => {

@@ -1,6 +1,10 @@
-/** Replicated databases: their status, their declared settings, and restarts. See docs/guides/postgresql-settings.md. */
-import type { DatabasesContext, DatabaseTarget, Missing } from "@bulkhead/api";
+/**
+ * Replicated PostgreSQL databases: their status, settings, backups, restores and move-in. `packages/core/src/mscs` decides, in its folders
+ * `databases` and `backups`. See docs/internals/job-internals.md.
+ */
 import { databaseProblems } from "@bulkhead/core/doctor";
+import type { Database } from "@bulkhead/core/mscs";
+import type { Problem } from "@bulkhead/core/problems";
 import type { Base, Feature } from "../../base/feature.ts";
 import type { CommandsFeature } from "../commands/feature.ts";
 import type { DeploymentsFeature } from "../deployments/feature.ts";
@@ -10,18 +14,21 @@ import type { NodesFeature } from "../nodes/feature.ts";
 import type { SecretsFeature } from "../secrets/feature.ts";
 import type { ServicesFeature } from "../services/feature.ts";
 import type { StatusFeature } from "../status/feature.ts";
-import { type BackupsFeature, startBackups } from "./backups/monitor.ts";
+import { BackupJob } from "./backups/backup-job.ts";
+import { BackupMonitor } from "./backups/monitor.ts";
 import { checkBackups } from "./backups/plan-check.ts";
-import { type Database, deployedDatabases, findDatabase, requireDatabase, stateOf } from "./catalog.ts";
-import { startDatabaseJobs } from "./jobs/start.ts";
-import { createDatabase } from "./servers/create.ts";
+import { BackupScheduler } from "./backups/scheduler.ts";
+import { deployedDatabases, observe } from "./catalog.ts";
+import type { PostgresqlContext } from "./context.ts";
+import { JobStarter } from "./jobs/job-starter.ts";
+import { ReplacementJob } from "./replacement/replacement-job.ts";
+import { refuseStart, replacementWindows } from "./replacement/safeguards.ts";
 import { Readings } from "./servers/readings.ts";
-import { DatabaseSampler, readSamples } from "./servers/samples.ts";
-import { databaseView } from "./servers/view.ts";
+import { DatabaseSampler } from "./servers/samples.ts";
+import { postgresqlServices } from "./service.ts";
 import { applySettings } from "./settings/apply-settings.ts";
 import { checkDatabases } from "./settings/plan-check.ts";
 import { RestartJob } from "./settings/restart-job.ts";
-import type { Sources } from "./sources.ts";
 
 interface Uses {
   secrets: SecretsFeature;
@@ -35,86 +42,71 @@ interface Uses {
 }
 
 export interface PostgresqlFeature extends Feature {
-  backups: Pick<BackupsFeature, "inspect" | "proofRisks">;
+  backups: BackupMonitor;
 }
 
-export async function startPostgresql(base: Base, uses: Uses): Promise<PostgresqlFeature> {
-  const {
+export async function startPostgresql(
+  base: Base,
+  {
     secrets,
     nodes: { hub },
-    services,
+    services: { monitor, verifier },
     jobs: { runner },
     deployments,
+    maintenance,
     status,
     commands,
-  } = uses;
-  const backups = startBackups(base, uses);
-  status.backups.withBackups = (list) => backups.withBackups(list);
-  status.backups.isExpected = (problem) => backups.isExpected(problem);
-  const jobs = await startDatabaseJobs(base, { ...uses, backups });
-  const { fleetCache } = base;
+  }: Uses,
+): Promise<PostgresqlFeature> {
+  const backups = new BackupMonitor({ ...base, hub, monitor });
+  await base.failures.load("the results of restore tests", backups.records.open());
   const readings = new Readings({ ...base, hub });
-  const sources: Sources = {
+  const context: PostgresqlContext = {
     ...base,
     hub,
-    readings,
     runner,
+    readings,
+    backups,
+    verifier,
     namedSecrets: secrets.namedSecrets,
-    verifier: services.verifier,
     mscs: commands.mscs,
-    operations: (pair) => status.snapshots.now().mscs.find(({ name }) => name === pair)?.acts ?? [],
+    snapshots: status.snapshots,
   };
-  const sampler = new DatabaseSampler({ ...base, readings });
-  const restarts = new RestartJob(sources);
-  runner.register(restarts);
-  async function bytesOf(id: string): Promise<number> {
-    const database = deployedDatabases(fleetCache).find((one) => one.id === id);
-    const [server] = database ? await readings.read(database, 60_000) : [];
-    return server?.status?.databases.reduce((sum, { bytes }) => sum + (bytes ?? 0), 0) ?? 0;
-  }
+  for (const Kind of [RestartJob, ReplacementJob, BackupJob]) runner.register(new Kind(context));
   deployments.applier.checkDatabases = async (plan) =>
-    (await Promise.all([checkDatabases(sources, plan), checkBackups(sources, plan, bytesOf)])).flat();
-  deployments.rollouts.applySettings = (change, work) => applySettings(sources, change, work);
-
-  async function about<T>(
-    target: DatabaseTarget,
-    work: (database: Database) => Promise<T>,
-  ): Promise<T | Missing> {
-    const database = requireDatabase(fleetCache, target);
-    return "missing" in database ? database : await work(database);
-  }
-
-  const databases: DatabasesContext = {
-    async get(target) {
-      const database = findDatabase(fleetCache, target);
-      return database === null || "missing" in database ? database : await databaseView(sources, database);
-    },
-    samples: (query) => about(query, (database) => readSamples(base, database, query.from)),
-    create: (actor, request) =>
-      about(request, (database) => createDatabase(sources, actor, { ...request, database })),
-    restart: (actor, target) => about(target, (database) => restarts.start(actor, database)),
-  };
+    (await Promise.all([checkDatabases(context, plan), checkBackups(context, plan)])).flat();
+  deployments.rollouts.applySettings = (change, work) => applySettings(context, change, work);
+  status.backups.withBackups = (services) => backups.withBackups(services);
+  status.backups.isExpected = (problem) => backups.isExpected(problem);
+  maintenance.addWindows(() => replacementWindows(runner, base.clock.nowMs()));
+  commands.addGuard((policy, command) => refuseStart(runner, policy, command));
+  const starter = new JobStarter(context);
+  const scheduler = new BackupScheduler(context, starter);
+  const sampler = new DatabaseSampler({ ...base, readings });
+  const services = postgresqlServices({ ...context, starter });
   return {
     backups,
-    services: (baseUrl) => ({ databases, ...jobs.services?.(baseUrl) }),
+    services: () => services,
     tick() {
-      backups.tick?.();
+      backups.check();
       sampler.check();
-      jobs.tick?.();
+      scheduler.check();
     },
     problems: () => [
-      ...(backups.problems?.() ?? []),
-      ...deployedDatabases(fleetCache).flatMap((database) => {
-        const { cluster } = database.pair;
-        return databaseProblems({
-          cluster,
-          database,
-          readings: readings.running(database),
-          seen: database.resource.follow && stateOf(base, database).seen,
-          isBusy: runner.lockHolder({ clusters: [cluster], nodes: [] }) !== null,
-        });
-      }),
+      ...backups.problems(),
+      ...deployedDatabases(base.fleetCache).flatMap((one) => problemsOf(context, one)),
     ],
     stop: async () => sampler.close(),
   };
+}
+
+function problemsOf(context: PostgresqlContext, database: Database): Problem[] {
+  const { cluster } = database.pair;
+  return databaseProblems({
+    cluster,
+    database,
+    readings: context.readings.running(database),
+    seen: database.resource.follow && observe(context, database)?.group,
+    isBusy: context.runner.lockHolder({ clusters: [cluster], nodes: [] }) !== null,
+  });
 }

@@ -92,8 +92,9 @@ export const backupAnswers = {
     /** Both are null if finding them takes too long. The options make pgBackRest restore the same data. */
     lastCommitAt: time.nullable(),
     copyOptions: longValue.nullable(),
-    slots: rows(name),
-    subscriptions: rows(z.object({ name, database: name })),
+    /** Both are null if the server has not listed them, for example because it is down. */
+    slots: rows(name).nullable(),
+    subscriptions: rows(z.object({ name, database: name })).nullable(),
   }),
   room: z.object({ shortage: sentence.nullable() }),
   restorable: z.object({ ranges: rows(z.object({ from: time, to: time.nullable() })) }),

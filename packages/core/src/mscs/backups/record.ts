@@ -1,5 +1,7 @@
 /** What the controller remembers about the backups that it has started, and when the next backup or restore test is due. */
 import { backoffMs } from "../../fleet/index.ts";
+import type { MscsGroup } from "../types.ts";
+import { stanzaOf } from "./managed.ts";
 import type { BackupReport } from "./report.ts";
 
 export interface BackupFailure {
@@ -43,6 +45,12 @@ export interface BackupOutcome {
 
 const [minuteMs, hourMs, dayMs] = [60_000, 3_600_000, 86_400_000];
 
+/** Changes when the backups that were taken so far no longer count. */
+export function repositoryIdOf(pair: string, group: MscsGroup): string {
+  const { machine, directory, s3, encryptionKey } = group.backup ?? {};
+  return JSON.stringify([stanzaOf(pair, group), machine, directory, s3?.endpoint, s3?.bucket, encryptionKey]);
+}
+
 export function newBackupRecord(repository: string, replacedAt = 0): BackupRecord {
   const results = { lastTest: null, testFailure: null, lastFailure: null };
   return { repository, replacedAt, isBackupDue: true, ...results, failures: 0, retryAt: 0 };
@@ -81,7 +89,7 @@ export function backupNeed({ result, isUnreachable, isUpgraded }: BackupReport):
 }
 
 /** A new need ends the pause after earlier failures, which the same outage has usually caused. Null if the record already has it. */
-export function withBackupNeed(record: BackupRecord, need: "gap" | "upgrade"): BackupRecord | null {
+function withBackupNeed(record: BackupRecord, need: "gap" | "upgrade"): BackupRecord | null {
   const due = { ...record, isBackupDue: true, failures: 0, retryAt: 0 };
   if (need === "upgrade") return record.mayAdopt ? null : { ...due, mayAdopt: true, lastFailure: null };
   // New data has no WAL from an earlier backup.
@@ -100,4 +108,40 @@ export function dueBackupWork(
     lastTest !== null && testFailure === null && now - lastTest.passedAt < testEveryDays * dayMs;
   const hasTest = testEveryDays > 0 && (isBackupDue || !isProven);
   return now >= retryAt && (isBackupDue || hasTest) ? { hasBackup: isBackupDue, hasTest } : null;
+}
+
+export interface BackupScheduleState {
+  record: BackupRecord;
+  /** Null until a node has reported the repository. */
+  report: BackupReport | null;
+  testEveryDays: number;
+  now: number;
+  /** The database has a primary, which is online, and so is the backup machine. */
+  isReachable: boolean;
+  /** A backup job is running, or a job is changing the pair. */
+  isBusy: boolean;
+}
+
+export type BackupMove =
+  | { kind: "wait" }
+  | { kind: "store"; record: BackupRecord }
+  /** With `checksFirst`, the repository may belong to another database, and must be read before anything is written to it. */
+  | { kind: "start"; hasBackup: boolean; hasTest: boolean; checksFirst: boolean }
+  | { kind: "set-timers" };
+
+/** `isFirstBackupExpected`: the data has no backup yet, but nothing keeps it from getting one soon. */
+export function nextBackupMove(state: BackupScheduleState): BackupMove & { isFirstBackupExpected: boolean } {
+  const { record, report, testEveryDays, now, isReachable, isBusy } = state;
+  const work = dueBackupWork(record, testEveryDays, now);
+  // A repository of another database is waiting for a restore, and is left alone.
+  const isReady = isReachable && (report?.result !== "foreign" || record.mayAdopt === true);
+  const isFirstBackupExpected =
+    record.isBackupDue && record.lastFailure === null && (isBusy || (work !== null && isReady));
+  const need = isBusy || !report ? null : backupNeed(report);
+  const needy = need && withBackupNeed(record, need);
+  if (needy) return { kind: "store", record: needy, isFirstBackupExpected };
+  if (isBusy || !isReady || (!work && record.isBackupDue)) return { kind: "wait", isFirstBackupExpected };
+  if (!work) return { kind: "set-timers", isFirstBackupExpected };
+  const checksFirst = !record.mayAdopt && (!report || report.result === "unreadable");
+  return { kind: "start", ...work, checksFirst, isFirstBackupExpected };
 }

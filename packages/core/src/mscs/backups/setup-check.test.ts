@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Repository } from "../../fleet/index.ts";
-import { backupSetupFindings } from "./setup-check.ts";
+import { type BackupSetup, backupSetupFindings, backupSetupRefusals } from "./setup-check.ts";
 import { newerStanza } from "./stanzas.ts";
 
 const gb = 2 ** 30;
@@ -40,6 +40,25 @@ it.each([
   [{ freeGb: 25 }, /^warning: .*14 days/],
 ])("judges the setup %j", (setup, expected) => {
   expect(findings(setup)).toMatch(expected);
+});
+
+it.each<[Partial<BackupSetup>, string[]]>([
+  [{}, []],
+  [
+    { unanswered: [{ node: "db-2", why: "timeout" }] },
+    ["warn: db-2 could not be checked for the backups of data/sql"],
+  ],
+  [{ isSizeKnown: false }, ["warn: The room for the backups of data/sql could not be checked"]],
+])("warns of a check that could not run, and refuses nothing for it: %j", (change, expected) => {
+  const repository = {
+    cluster: "data",
+    group: "sql",
+    machine: { node: "witness-1" },
+    s3: null,
+  } as Repository;
+  const setup = { repository, machines: [], unanswered: [], dataBytes: 0, isSizeKnown: true, hasTests: true };
+  const refusals = backupSetupRefusals({ ...setup, ...change });
+  expect(refusals.map(({ severity, message }) => `${severity}: ${message}`)).toEqual(expected);
 });
 
 it("proposes the stanza with the newest backup", () => {

@@ -1,5 +1,15 @@
 /** Judges the machines of a new repository, before a plan turns archiving on. */
-import { defineMessages, formatList, type Repository, render } from "../../fleet/index.ts";
+import {
+  createRefusal,
+  defineMessages,
+  formatList,
+  type Refusal,
+  type RefusalText,
+  type Repository,
+  render,
+  serviceId,
+  withPeriod,
+} from "../../fleet/index.ts";
 import { bytes } from "../../format/format.ts";
 import type { DatabaseAnswer, DatabaseFinding } from "../databases/messages.ts";
 import { repositoryBytes, reserveOf, roomForCopy } from "./room.ts";
@@ -9,7 +19,11 @@ export interface BackupSetup {
   repository: Repository;
   /** Those that have answered. */
   machines: (DatabaseAnswer<"backupCheck"> & { node: string })[];
+  /** The others, each with the reason. */
+  unanswered: { node: string; why: string }[];
+  /** A lower limit, unless `isSizeKnown`. */
   dataBytes: number;
+  isSizeKnown: boolean;
   hasTests: boolean;
 }
 
@@ -28,14 +42,45 @@ const say = defineMessages({
     message: `${machine.node} has ${bytes(free)} free for ${directory}, but the backups of ${keepDays} days need about ${bytes(needed)}, and more for the WAL.`,
     fix: `${otherDisk} Or lower backup.keepDays.`,
   }),
+  unanswered: (id: string, node: string, why: string) => ({
+    message: `${node} could not be checked for the backups of ${id}`,
+    reason: withPeriod(why),
+    fix: "Plan again once it can answer. If you apply this plan, a wrong version of pgBackRest or a lack of room shows only afterward, as a problem.",
+  }),
+  "size-unknown": (id: string) => ({
+    message: `The room for the backups of ${id} could not be checked`,
+    reason: "No server has reported the size of every database.",
+    fix: "Plan again once the database is running, or compare its size with the free space on the backup machine.",
+  }),
 });
+
+/** A check that could not run only warns, because a dead machine must not block its own replacement. */
+export function backupSetupRefusals(setup: BackupSetup): Refusal[] {
+  const { cluster, group, s3 } = setup.repository;
+  const id = serviceId(cluster, group);
+  const refusal = (isError: boolean, text: RefusalText): Refusal => ({
+    ...createRefusal("B-backup", [["fleet", `mscs.${cluster}.groups.${group}.backup`]], text),
+    severity: isError ? "error" : "warn",
+  });
+  const unchecked = [
+    ...setup.unanswered.map(({ node, why }) => say("unanswered", id, node, why)),
+    ...(setup.isSizeKnown || s3 ? [] : [say("size-unknown", id)]),
+  ];
+  return [
+    ...backupSetupFindings(setup).map(({ isError, message: reason, fix }) => {
+      const message = isError ? `Bulkhead cannot back up ${id}` : `The backups of ${id} may run out of room`;
+      return refusal(isError, { message, reason, fix });
+    }),
+    ...unchecked.map((text) => refusal(false, render(text))),
+  ];
+}
 
 export function backupSetupFindings({
   repository,
   machines,
   dataBytes,
   hasTests,
-}: BackupSetup): DatabaseFinding[] {
+}: Omit<BackupSetup, "unanswered" | "isSizeKnown">): DatabaseFinding[] {
   const findings: DatabaseFinding[] = [];
   const trouble = versionTrouble(machines);
   if (trouble) findings.push({ isError: true, ...render(trouble) });

@@ -11,6 +11,9 @@ import {
 
 export type Follower = SourceFacts & { node: string };
 
+export const isSourceWritable = (followers: readonly Follower[]): boolean =>
+  followers.some(({ hosts }) => hosts.some(({ state }) => state === "writable"));
+
 const lost =
   "If the source is lost for good, make sure that it cannot start again, and declare it lost with --source-lost.";
 

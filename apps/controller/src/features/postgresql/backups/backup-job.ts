@@ -1,7 +1,15 @@
 /** The job that takes a backup, and proves it by restoring it. It changes nothing on the pair, and so takes no lock. */
+import assert from "node:assert/strict";
 import { defineMessages, type Message, paragraph, render, verbatim } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
-import { type BackupOutcome, type Mark, stanzaOf, withBackupOutcome } from "@bulkhead/core/mscs";
+import {
+  type BackupOutcome,
+  type Database,
+  type Mark,
+  repositoryIdOf,
+  stanzaOf,
+  withBackupOutcome,
+} from "@bulkhead/core/mscs";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import {
   type Conclusion,
@@ -12,16 +20,25 @@ import {
   type StepStatus,
 } from "../../jobs/job-kind.ts";
 import { askDatabase } from "../../nodes/ask-database.ts";
-import { type Database, findDatabase, observe, type Sources } from "../database.ts";
+import { findDatabase, observe } from "../catalog.ts";
+import type { PostgresqlContext } from "../context.ts";
 import { conclusion, haltOf } from "../jobs/conclusions.ts";
-import { ask, interruptibly, type Progress, type Step, StepRunner, unanswered } from "../jobs/step-runner.ts";
+import {
+  ask,
+  type DatabaseStep,
+  interruptibly,
+  type Progress,
+  runSteps,
+  runTask,
+  type StepChecks,
+  stopTask,
+  unanswered,
+} from "../jobs/step-runner.ts";
 import { dataOf, inputOf, stepOf } from "../jobs/stored-job.ts";
-import { runTask, stopTask } from "../jobs/tasks.ts";
-import { isWatchable } from "./machines.ts";
-import { repositoryIdOf } from "./records.ts";
 
 const say = defineMessages({
   "no-primary": (id: string) => `${id} has no running primary.`,
+  "no-machine": (id: string) => `Bulkhead no longer takes the backups of ${id}.`,
   scheduled: (machine: string) => `${machine} takes the daily backups, also while the controller is down.`,
   marked: (node: string) => `${node} has archived its WAL up to the present.`,
   "not-archived": (node: string) =>
@@ -40,14 +57,15 @@ const stanzaFor = ({ pair, group }: Database): string => stanzaOf(pair.cluster, 
 const noPrimary = ({ id }: Database): Progress => ({ state: "blocked", message: say("no-primary", id) });
 
 /** Tells the backup machine the data directory, which its timers need. */
-export async function scheduleBackups(sources: Sources, database: Database): Promise<Progress> {
-  const machine = database.group.backup?.machine ?? "";
-  const primary = observe(sources, database)?.primary;
+export async function scheduleBackups(context: PostgresqlContext, database: Database): Promise<Progress> {
+  const machine = database.group.backup?.machine;
+  if (!machine) return { state: "failed", message: say("no-machine", database.id) };
+  const primary = observe(context, database)?.primary;
   if (!primary) return noPrimary(database);
-  const status = await askDatabase(sources, primary, { ask: "status", ...database.target });
+  const status = await askDatabase(context, primary, { ask: "status", ...database.target });
   if (!status.ok) return unanswered(status);
   const { dataDir } = status.value;
-  const answer = await askDatabase(sources, machine, {
+  const answer = await askDatabase(context, machine, {
     ask: "schedule",
     stanza: stanzaFor(database),
     dataDir,
@@ -55,35 +73,34 @@ export async function scheduleBackups(sources: Sources, database: Database): Pro
   return answer.ok ? { state: "done", message: say("scheduled", machine) } : unanswered(answer);
 }
 
-async function backUp(step: Step): Promise<Progress> {
-  const { mayAdopt } = step.sources.backups.records.get(step.database.id, inputOf(step.job.row).repository);
+async function backUp(step: DatabaseStep): Promise<Progress> {
+  const { mayAdopt } = step.context.backups.records.get(step.database.id, inputOf(step.job.row).repository);
   const progress = await runTask(step, {
     kind: "back-up",
     stanza: stanzaFor(step.database),
     adopts: mayAdopt,
   });
-  if (progress.state === "done") step.sources.backups.forget(step.database.id);
+  if (progress.state === "done") step.context.backups.forget(step.database.id);
   return progress;
 }
 
-async function markPosition(step: Step): Promise<Progress> {
-  const { sources, database } = step;
-  const primary = observe(sources, database)?.primary;
+async function markPosition(step: DatabaseStep): Promise<Progress> {
+  const { context, database, live } = step;
+  const primary = live?.primary;
   if (!primary) return noPrimary(database);
   const answer = await ask(step, primary, { ask: "mark", ...database.target });
   if (!answer.ok) return unanswered(answer);
   if (answer.value.isArchived)
     return { state: "done", message: say("marked", primary), data: { mark: answer.value } };
-  const isForeign = (await interruptibly(step, sources.backups.refresh(database.id))) === "foreign";
+  const isForeign = (await interruptibly(step, context.backups.refresh(database.id)))?.result === "foreign";
   return { state: "failed", message: isForeign ? say("foreign") : say("not-archived", primary) };
 }
 
 /** The test runs on the backup machine, but a restore runs on a node. */
-async function planOnNode(step: Step): Promise<Progress> {
-  const { sources, database } = step;
-  const primary = observe(sources, database)?.primary;
+async function planOnNode(step: DatabaseStep): Promise<Progress> {
+  const { context, database, live } = step;
+  const primary = live?.primary;
   if (!primary) return noPrimary(database);
-  if (!isWatchable(sources, primary)) return { state: "skipped", message: say("not-planned", primary) };
   const answer = await ask(step, primary, {
     ask: "planRestore",
     ...database.target,
@@ -91,14 +108,15 @@ async function planOnNode(step: Step): Promise<Progress> {
     isTrial: true,
   });
   if (answer.ok) return { state: "done", message: say("planned", primary, answer.value.backup) };
-  const isVerdict = answer.code === "failed" && sources.hub.isOnline(primary);
+  if (answer.code === "old-agent") return { state: "skipped", message: say("not-planned", primary) };
+  const isVerdict = answer.code === "failed" && context.hub.isOnline(primary);
   return isVerdict ? { state: "failed", message: verbatim(answer.message) } : unanswered(answer);
 }
 
-function markOf({ job }: Step): Mark {
+function markOf({ job }: DatabaseStep): Mark {
   const marked = stepOf(job.row, "mark");
   const mark = marked && dataOf(marked).mark;
-  if (!mark) throw new Error("The restore test has no mark.");
+  assert(mark, "A restore test marks the position first");
   return mark;
 }
 
@@ -127,43 +145,43 @@ function resultOf(row: JobRow, state: FinalState, { hasBackedUp, testMs }: Backu
   );
 }
 
+const checks: StepChecks = {
+  schedule: (step) => interruptibly(step, scheduleBackups(step.context, step.database)),
+  "back-up": backUp,
+  mark: markPosition,
+  plan: planOnNode,
+  install: (step) => runTask(step, { kind: "install-server", major: markOf(step).major }),
+  test: (step) =>
+    runTask(step, { kind: "test-restore", stanza: stanzaFor(step.database), mark: markOf(step) }),
+};
+
 export class BackupJob implements JobKind {
   readonly name = "backup";
   readonly locking = "never";
   readonly cancelEffect =
     "The backup or the restore test stops. The database and its earlier backups are not affected.";
-  readonly #sources: Sources;
-  readonly #steps: StepRunner;
+  readonly #context: PostgresqlContext;
 
-  constructor(sources: Sources) {
-    this.#sources = sources;
-    this.#steps = new StepRunner(sources, {
-      schedule: (step) => interruptibly(step, scheduleBackups(sources, step.database)),
-      "back-up": backUp,
-      mark: markPosition,
-      plan: planOnNode,
-      install: (step) => runTask(step, { kind: "install-server", major: markOf(step).major }),
-      test: (step) =>
-        runTask(step, { kind: "test-restore", stanza: stanzaFor(step.database), mark: markOf(step) }),
-    });
+  constructor(context: PostgresqlContext) {
+    this.#context = context;
   }
 
   async run(job: Job, isResumed: boolean): Promise<void> {
-    if (await this.#steps.run(job, isResumed)) return;
+    if (await runSteps(this.#context, job, { checks, isResumed })) return;
     // An installation runs to its end, because stopping it would break the package manager's state.
-    for (const action of ["back-up", "test"] as const) await stopTask(this.#sources, stepOf(job.row, action));
+    for (const action of ["back-up", "test"] as const) await stopTask(this.#context, stepOf(job.row, action));
   }
 
-  status(_: Job, step: JobStepRow): StepStatus | null {
-    return this.#steps.status(step);
+  status(job: Job, step: JobStepRow): StepStatus | null {
+    return job.statusOf(step);
   }
 
   async conclude({ row }: Job, state: FinalState): Promise<Conclusion> {
-    const { backups, clock } = this.#sources;
+    const { backups, clock } = this.#context;
     const { repository, cluster } = inputOf(row);
     const outcome = outcomeOf(row, state, clock.nowMs());
-    const database = findDatabase(this.#sources, inputOf(row));
-    if (!("missing" in database) && repositoryIdOf(cluster, database.group) === repository)
+    const database = findDatabase(this.#context.fleetCache, row.subject);
+    if (database && repositoryIdOf(cluster, database.group) === repository)
       await backups.records.update(row.subject, repository, (record) => withBackupOutcome(record, outcome));
     return conclusion(row, state, { message: resultOf(row, state, outcome), at: outcome.at });
   }

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { admin, DatabaseRig, sql } from "../testing/database-rig.ts";
 
 const dayMs = 86_400_000;
-const problems = ({ backups }: DatabaseRig) => backups.problems?.().map(({ code }) => code);
+const problems = ({ backups }: DatabaseRig) => backups.problems().map(({ code }) => code);
 const risks = ({ backups }: DatabaseRig) => backups.proofRisks("data").map(({ code }) => code);
 const archiving = {
   code: "archiving-failing",
@@ -128,7 +128,7 @@ it.each([
     await rig.pass(20);
     rig.pair.kill(node);
     await rig.pass(40);
-    expect(rig.backups.problems?.()).toMatchObject([{ code, message }]);
+    expect(rig.backups.problems()).toMatchObject([{ code, message }]);
     Object.assign(machine, { isUp: true, backups: healthy });
     rig.pair.repository = "ok";
     await rig.backups.refresh("data/sql");
@@ -200,7 +200,7 @@ it.each(["none", "foreign"] as const)(
     Object.assign(rig.pair, { repository: result, stanzas: [{ name: "moved", lastBackupAt: 5 }] });
     await rig.pass(15);
     const advice = "bulkhead database backup --stanza moved data/sql";
-    expect([rig.stored("backup"), rig.backups.problems?.()]).toMatchObject([
+    expect([rig.stored("backup"), rig.backups.problems()]).toMatchObject([
       [],
       [{ fix: expect.stringContaining(advice) as string }],
     ]);

@@ -1,21 +1,29 @@
-/** Asks the owner of a database for its last backup: every few minutes, and at once when something suggests a change. */
+/**
+ * Asks the owner of a database for its last backup: every few minutes, and at once when something suggests a change, such as a new
+ * primary or the end of a backup. For Bulkhead's own backups, it also asks the three machines for their version of pgBackRest, their room
+ * and their last backup, and asks what the repository can restore. An answer stays until another one replaces it, so silence resolves
+ * no problem.
+ */
 import { isSameJson } from "@bulkhead/core/fleet";
 import {
   type BackupRecord,
   type BackupReport,
+  type BackupStatus,
   type MscsGroup,
+  newerStanza,
   stanzaOf,
   type TimeRange,
 } from "@bulkhead/core/mscs";
 import { placementsOf } from "@bulkhead/core/services";
 import { parseBackupReport } from "@bulkhead/protocol";
 import type { Base } from "../../../base/feature.ts";
-import type { AskSources } from "../../nodes/ask-database.ts";
+import { type AskSources, askDatabase, hasOutdatedAgent } from "../../nodes/ask-database.ts";
 import type { ServicesFeature } from "../../services/feature.ts";
-import { askMachines, type MachineStatus } from "./machines.ts";
-import { askNewerStanza, askRanges } from "./repository-reads.ts";
+import { backupMachineOf } from "../jobs/stored-job.ts";
 
-export interface Entry {
+type MachineStatus = BackupStatus & { node: string };
+
+export interface WatchEntry {
   pair: string;
   nodes: string[];
   group: MscsGroup;
@@ -30,7 +38,7 @@ export interface Entry {
   primary?: { node: string; isArchivingFailing: boolean };
   machines: MachineStatus[];
   machinesDueMs?: number;
-  otherStanza?: string | null;
+  otherStanza: string | null;
   ranges?: { list: TimeRange[] | null; isCurrent: boolean; dueMs: number } | undefined;
 }
 
@@ -42,23 +50,26 @@ const retryMs = 10_000;
 const watchMs = 15_000;
 const timeoutMs = 70_000;
 
-interface Sources extends AskSources, Pick<Base, "clock" | "feed">, Pick<ServicesFeature, "monitor"> {
+export interface CheckOptions
+  extends AskSources,
+    Pick<Base, "clock" | "feed">,
+    Pick<ServicesFeature, "monitor"> {
   /** Null unless Bulkhead takes the backups. */
-  recordOf: (entry: Entry) => BackupRecord | null;
+  recordOf: (entry: WatchEntry) => BackupRecord | null;
 }
 
-interface Checks {
+export interface BackupChecks {
   /** Resolves with the reason if there is no report. */
-  check: (entry: Entry) => Promise<string | null>;
+  check: (entry: WatchEntry) => Promise<string | null>;
   /** Call it once a second. */
-  checkIfDue: (entry: Entry) => void;
+  checkIfDue: (entry: WatchEntry) => void;
 }
 
-export function createChecks(sources: Sources): Checks {
+export function createChecks(sources: CheckOptions): BackupChecks {
   const { live, clock, feed, hub, monitor, recordOf } = sources;
 
   /** A string says why there is no report. */
-  async function ask(entry: Entry): Promise<BackupReport | string> {
+  async function ask(entry: WatchEntry): Promise<BackupReport | string> {
     const { pair, failingSinceMs = clock.monotonicMs() } = entry;
     const { name, backup } = entry.group;
     entry.failingSinceMs = undefined;
@@ -77,7 +88,7 @@ export function createChecks(sources: Sources): Checks {
       : text;
   }
 
-  async function check(entry: Entry): Promise<string | null> {
+  async function check(entry: WatchEntry): Promise<string | null> {
     entry.dueMs = clock.monotonicMs() + everyMs;
     const answer = await ask(entry);
     if (typeof answer === "string") {
@@ -105,7 +116,7 @@ export function createChecks(sources: Sources): Checks {
     return null;
   }
 
-  async function readRanges(entry: Entry, isCurrent: boolean): Promise<void> {
+  async function readRanges(entry: WatchEntry, isCurrent: boolean): Promise<void> {
     if (!recordOf(entry)) return;
     const list = entry.ranges?.isCurrent === isCurrent ? entry.ranges.list : null;
     const ranges = { list, isCurrent, dueMs: clock.monotonicMs() + everyMs };
@@ -113,12 +124,12 @@ export function createChecks(sources: Sources): Checks {
     ranges.list = await askRanges(sources, entry, isCurrent);
   }
 
-  async function watchMachines(entry: Entry): Promise<void> {
+  async function watchMachines(entry: WatchEntry): Promise<void> {
     const { pair, nodes, group, machines } = entry;
     entry.machinesDueMs = clock.monotonicMs() + watchMs;
     entry.machines = await askMachines(
       sources,
-      { stanza: stanzaOf(pair, group), nodes: [group.backup?.machine ?? "", ...nodes] },
+      { stanza: stanzaOf(pair, group), nodes: [backupMachineOf(group), ...nodes] },
       machines,
     );
     // A backup may have found damaged pages, or have let older ones expire.
@@ -127,7 +138,7 @@ export function createChecks(sources: Sources): Checks {
   }
 
   /** A new primary may lack WAL that the former one had not archived. */
-  function watchPrimary(entry: Entry): void {
+  function watchPrimary(entry: WatchEntry): void {
     const [primary] = entry.nodes.flatMap((node) => {
       const status = live.get(node)?.status;
       const servers =
@@ -141,7 +152,7 @@ export function createChecks(sources: Sources): Checks {
     entry.dueMs = 0;
   }
 
-  function checkIfDue(entry: Entry): void {
+  function checkIfDue(entry: WatchEntry): void {
     const isManaged = Boolean(entry.group.backup?.machine);
     if (isManaged) watchPrimary(entry);
     if (clock.monotonicMs() >= entry.dueMs) void check(entry);
@@ -149,4 +160,43 @@ export function createChecks(sources: Sources): Checks {
   }
 
   return { check, checkIfDue };
+}
+
+/** A machine that doesn't answer keeps its last status, because nothing says that its trouble is over. */
+async function askMachines(
+  sources: AskSources,
+  { stanza, nodes }: { stanza: string; nodes: readonly string[] },
+  known: readonly MachineStatus[],
+): Promise<MachineStatus[]> {
+  const asking = nodes.map(async (node): Promise<MachineStatus[]> => {
+    const answer = await askDatabase(sources, { node, timeoutMs: 10_000 }, { ask: "backupStatus", stanza });
+    return answer.ok ? [{ ...answer.value, node }] : known.filter((one) => one.node === node);
+  });
+  return (await Promise.all(asking)).flat();
+}
+
+/** Either node can read the repository, also while the database is down. Null if it is unknown. */
+async function askRanges(
+  sources: AskSources,
+  { nodes, group }: WatchEntry,
+  isCurrent: boolean,
+): Promise<TimeRange[] | null> {
+  const node = nodes.find((one) => sources.hub.isOnline(one) && !hasOutdatedAgent(sources, one));
+  const resource = group.resources.find(({ type }) => type === "replicatedPostgresql")?.name;
+  if (node === undefined || resource === undefined) return null;
+  const answer = await askDatabase(
+    sources,
+    { node, timeoutMs },
+    { ask: "restorable", group: group.name, resource, isCurrent },
+  );
+  return answer.ok ? answer.value.ranges : null;
+}
+
+/** Null also if the admin has chosen the stanza. */
+async function askNewerStanza(sources: AskSources, { pair, group }: WatchEntry): Promise<string | null> {
+  const { machine, stanza: chosen } = group.backup ?? {};
+  if (!machine || chosen) return null;
+  const stanza = stanzaOf(pair, group);
+  const answer = await askDatabase(sources, { node: machine, timeoutMs }, { ask: "stanzas", stanza });
+  return answer.ok ? newerStanza(stanza, answer.value.stanzas) : null;
 }

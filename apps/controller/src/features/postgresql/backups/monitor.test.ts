@@ -1,5 +1,5 @@
 import { expect, it, vi } from "vitest";
-import { startBackups } from "./monitor.ts";
+import { BackupMonitor } from "./monitor.ts";
 
 const mscs = { cluster: "data", nodes: [], groups: [{ name: "sql", resources: [{ type: "postgresql" }] }] };
 const service = { id: "data/sql", name: "sql", state: "up", nodes: [{ node: "db-1", share: 1 }] };
@@ -7,15 +7,14 @@ const service = { id: "data/sql", name: "sql", state: "up", nodes: [{ node: "db-
 it("stops trusting the last result when the owner has not answered for 15 minutes", async () => {
   let now = 0;
   const command = vi.fn();
-  const backups = startBackups(
-    {
-      fleetCache: { applied: { plan: { policies: { "db-1": { service: "mscs", mscs } } } } },
-      live: { get: () => ({ inventory: {} }) },
-      clock: { monotonicMs: () => now, nowMs: () => now },
-      feed: { notify() {} },
-    } as never,
-    { nodes: { hub: { command } }, services: { monitor: { of: () => [service] } } } as never,
-  );
+  const backups = new BackupMonitor({
+    fleetCache: { applied: { plan: { policies: { "db-1": { service: "mscs", mscs } } } } },
+    live: { get: () => ({ inventory: {} }) },
+    clock: { monotonicMs: () => now, nowMs: () => now },
+    feed: { notify() {} },
+    hub: { command },
+    monitor: { of: () => [service] },
+  } as never);
   const good = { code: "ok", message: "", data: { result: "ok", at: 0, text: "" } };
   const bad = { code: "failed", message: "too many clients" };
   const states = [];

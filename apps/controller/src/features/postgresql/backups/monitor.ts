@@ -1,220 +1,171 @@
-/** The state and the problems of each database's backups. See docs/guides/postgresql-backups.md. */
+/** Keeps the latest state of each database's backups, for the snapshot, the doctor and the jobs. See docs/guides/postgresql-backups.md. */
 import {
-  backupProblems,
   backupRisks,
-  machineProblem,
+  explainsArchivingFailure,
   type Risk,
-  restoreTestProblem,
+  shownBackupState,
   unprovenRestoreRisk,
+  type WatchedBackup,
+  watchedBackupProblems,
 } from "@bulkhead/core/doctor";
 import { isSameJson } from "@bulkhead/core/fleet";
 import {
   type BackupRecord,
-  type BackupState,
-  backupNeed,
-  backupState,
+  type BackupReport,
   type MscsGroup,
   needsBackup,
+  repositoryIdOf,
   type TimeRange,
 } from "@bulkhead/core/mscs";
 import type { Plan } from "@bulkhead/core/plan";
 import type { Problem } from "@bulkhead/core/problems";
 import { type Service, serviceId } from "@bulkhead/core/services";
-import type { Base, Feature } from "../../../base/feature.ts";
+import type { Base } from "../../../base/feature.ts";
 import { mscsPairs } from "../../../base/plan-clusters.ts";
-import type { NodesFeature } from "../../nodes/feature.ts";
-import type { ServicesFeature } from "../../services/feature.ts";
-import { createChecks, type Entry } from "./checks.ts";
-import { BackupRecords, repositoryIdOf } from "./records.ts";
+import { type BackupChecks, type CheckOptions, createChecks, type WatchEntry } from "./checks.ts";
+import { BackupRecords } from "./records.ts";
 
-export interface BackupsFeature extends Feature {
-  /** The feature that runs the backup jobs opens and updates them. */
-  records: BackupRecords;
-  withBackups(services: readonly Service[]): Service[];
-  /** Checks the pair's backups now, and returns the risks that are not problems. */
-  inspect(pair: string): Promise<Risk[]>;
-  /** The pair's backups that no restore test has proven. */
-  proofRisks(pair: string): Risk[];
-  /** By the service's ID. Null until a node has reported it. */
-  stateOf(id: string): BackupState["state"] | null;
-  /** Why the repository needs a backup now. */
-  needOf(id: string): ReturnType<typeof backupNeed>;
-  /** Null while they are unknown. */
-  rangesOf(id: string): TimeRange[] | null;
-  /** A stanza in the same repository that has newer backups, while this database has none. */
-  otherStanzaOf(id: string): string | null;
-  /** Like `stateOf`, after a new check. */
-  refresh(id: string): Promise<BackupState["state"] | null>;
-  /** Drops the last report, which a backup or a restore has made obsolete. */
-  forget(id: string): void;
-  /** Call it repeatedly while the first backup is being set up. The problems that this backup resolves are then not reported. */
-  expectFirstBackup(id: string): void;
-  isExpected(problem: Problem): boolean;
-}
+type Options = Omit<CheckOptions, "recordOf"> & Pick<Base, "db">;
 
 /** Long enough for the primary to archive again, and for its agent to report that. */
 const expectedForMs = 180_000;
-/** A repository reports these until its first backup. */
-const beforeFirstBackup: readonly BackupState["state"][] = ["none", "wal-gap", "unreadable", "unconfigured"];
 
-function hasSameRepository({ pair, group }: Entry, other: MscsGroup): boolean {
+function hasSameRepository({ pair, group }: WatchEntry, other: MscsGroup): boolean {
   return !other.backup?.machine || repositoryIdOf(pair, group) === repositoryIdOf(pair, other);
 }
 
-export function startBackups(
-  { fleetCache, live, clock, feed, db }: Base,
-  { nodes: { hub }, services: { monitor } }: { nodes: NodesFeature; services: ServicesFeature },
-): BackupsFeature {
-  const records = new BackupRecords({ db, feed });
-  let known: { plan: Plan | undefined; entries: Map<string, Entry> } = {
-    plan: undefined,
-    entries: new Map(),
-  };
+/** Its methods take the ID of a database's service. */
+export class BackupMonitor {
+  readonly records: BackupRecords;
+  readonly #options: Options;
+  readonly #checks: BackupChecks;
+  #plan: Plan | undefined;
+  #known = new Map<string, WatchEntry>();
 
-  function entries(): Map<string, Entry> {
-    const plan = fleetCache.applied?.plan;
-    if (plan === known.plan) return known.entries;
+  constructor(options: Options) {
+    this.#options = options;
+    this.records = new BackupRecords(options);
+    this.#checks = createChecks({ ...options, recordOf: (entry) => this.#recordOf(entry) });
+  }
+
+  /** Call it once a second. */
+  check(): void {
+    for (const entry of this.#entries().values()) this.#checks.checkIfDue(entry);
+  }
+
+  /** Null until a node has reported it. */
+  reportOf(id: string): BackupReport | null {
+    return this.#entries().get(id)?.report ?? null;
+  }
+
+  /** Like `reportOf`, after a new check. */
+  async refresh(id: string): Promise<BackupReport | null> {
+    const entry = this.#entries().get(id);
+    if (entry) await this.#checks.check(entry);
+    return entry?.report ?? null;
+  }
+
+  /** Null while they are unknown. */
+  rangesOf(id: string): TimeRange[] | null {
+    return this.#entries().get(id)?.ranges?.list ?? null;
+  }
+
+  /** A stanza in the same repository that has newer backups, while this database has none. */
+  otherStanzaOf(id: string): string | null {
+    return this.#entries().get(id)?.otherStanza ?? null;
+  }
+
+  /** Drops the last report, which a backup or a restore has made obsolete. */
+  forget(id: string): void {
+    const entry = this.#entries().get(id);
+    const unread = { report: null, ranges: undefined, otherStanza: null, dueMs: 0, machinesDueMs: 0 };
+    // A new entry, so that the answer to a running check is dropped too.
+    if (entry) this.#known.set(id, { ...entry, ...unread });
+  }
+
+  /** Call it repeatedly while the first backup is being set up. The problems that this backup resolves are then not reported. */
+  expectFirstBackup(id: string): void {
+    const entry = this.#entries().get(id);
+    if (entry) entry.expectedAtMs = this.#options.clock.monotonicMs();
+  }
+
+  problems(): Problem[] {
+    return [...this.#entries().values()].flatMap((entry) => watchedBackupProblems(this.#watched(entry)));
+  }
+
+  isExpected({ code, place, key }: Problem): boolean {
+    return (
+      code === "archiving-failing" &&
+      this.#entriesOf(place.name).some(
+        (entry) =>
+          key.includes(`${code} ${entry.group.name}/`) && explainsArchivingFailure(this.#watched(entry)),
+      )
+    );
+  }
+
+  withBackups(services: readonly Service[]): Service[] {
+    return services.map((service) => {
+      const entry = this.#entries().get(service.id);
+      const backup = entry && shownBackupState(this.#watched(entry));
+      return backup ? { ...service, backup } : service;
+    });
+  }
+
+  /** Checks the pair's backups now, and returns the risks that are not problems. */
+  async inspect(pair: string): Promise<Risk[]> {
+    const risks = this.#entriesOf(pair).map(async (entry) => {
+      const failure = await this.#checks.check(entry);
+      return backupRisks(pair, entry.group, { failure, backup: shownBackupState(this.#watched(entry)) });
+    });
+    return (await Promise.all(risks)).flat();
+  }
+
+  /** The pair's backups that no restore test has proven. */
+  proofRisks(pair: string): Risk[] {
+    return this.#entriesOf(pair).flatMap((entry) => {
+      const { name } = entry.group;
+      const record = this.#recordOf(entry);
+      if (!record || (record.lastTest !== null && record.testFailure === null)) return [];
+      const isFollowing = this.#options.monitor
+        .of(pair)
+        .some((one) => one.name === name && one.cause === "following");
+      const failure = record.testFailure ?? record.lastFailure;
+      return isFollowing ? [] : unprovenRestoreRisk(pair, name, failure?.message ?? null);
+    });
+  }
+
+  #entries(): Map<string, WatchEntry> {
+    const plan = this.#options.fleetCache.applied?.plan;
+    if (plan === this.#plan) return this.#known;
     const next = mscsPairs(plan).flatMap(({ cluster: pair, groups, nodes: members }) =>
-      groups.filter(needsBackup).map((group): [string, Entry] => {
+      groups.filter(needsBackup).map((group): [string, WatchEntry] => {
         const id = serviceId(pair, group.name);
-        const last = known.entries.get(id);
+        const last = this.#known.get(id);
         if (last && isSameJson(last.group, group)) return [id, last];
         const { report = null, machines = [] } = last && hasSameRepository(last, group) ? last : {};
-        return [id, { pair, nodes: members.map(({ node }) => node), group, report, machines, dueMs: 0 }];
+        const nodes = members.map(({ node }) => node);
+        return [id, { pair, nodes, group, report, machines, otherStanza: null, dueMs: 0 }];
       }),
     );
-    known = { plan, entries: new Map(next) };
-    return known.entries;
+    [this.#plan, this.#known] = [plan, new Map(next)];
+    return this.#known;
   }
 
-  const stateOf = (entry: Entry | undefined): BackupState | null =>
-    entry?.report
-      ? backupState(
-          { ...entry.group, name: serviceId(entry.pair, entry.group.name) },
-          entry.report,
-          clock.nowMs(),
-        )
-      : null;
+  #entriesOf(pair: string): WatchEntry[] {
+    return [...this.#entries().values()].filter((entry) => entry.pair === pair);
+  }
 
   /** Null unless Bulkhead takes the backups. */
-  const recordOf = ({ pair, group }: Entry): BackupRecord | null =>
-    group.backup?.machine ? records.get(serviceId(pair, group.name), repositoryIdOf(pair, group)) : null;
-
-  const { check, checkIfDue } = createChecks({ fleetCache, live, clock, feed, hub, monitor, recordOf });
-
-  const isSettingUp = (entry: Entry): boolean =>
-    entry.expectedAtMs !== undefined &&
-    clock.monotonicMs() - entry.expectedAtMs < expectedForMs &&
-    recordOf(entry)?.lastFailure === null &&
-    !recordOf(entry)?.hasGap;
-
-  /** Null also while the state only says that the first backup has not finished. */
-  function shownState(entry: Entry | undefined): BackupState | null {
-    const backup = stateOf(entry);
-    if (!entry || !backup) return backup;
-    const { isBackupDue, mayAdopt } = recordOf(entry) ?? {};
-    const isUsual = beforeFirstBackup.includes(backup.state) || (backup.state === "foreign" && mayAdopt);
-    return isUsual && isBackupDue && isSettingUp(entry) ? null : backup;
+  #recordOf({ pair, group }: WatchEntry): BackupRecord | null {
+    return group.backup?.machine
+      ? this.records.get(serviceId(pair, group.name), repositoryIdOf(pair, group))
+      : null;
   }
 
-  function machineProblemOf(entry: Entry): Problem | null {
-    const { pair, group, machines, report } = entry;
-    // Every backup into the stanza of another database fails, and that has its own problem.
-    const since =
-      report?.result === "foreign"
-        ? Number.MAX_VALUE
-        : Math.max(report?.at ?? 0, recordOf(entry)?.replacedAt ?? 0);
-    return machineProblem(pair, group.name, { machines, since });
+  #watched(entry: WatchEntry): WatchedBackup {
+    const { clock } = this.#options;
+    const { expectedAtMs = Number.NEGATIVE_INFINITY } = entry;
+    const isFirstBackupExpected = clock.monotonicMs() - expectedAtMs < expectedForMs;
+    return { ...entry, record: this.#recordOf(entry), now: clock.nowMs(), isFirstBackupExpected };
   }
-
-  /** A gap and damaged pages outlast their cause. The other states only follow from a machine's trouble. */
-  function problemsOf(entry: Entry): Problem[] {
-    const { pair, group, otherStanza } = entry;
-    const [backup, failure, cause] = [
-      shownState(entry),
-      recordOf(entry)?.testFailure,
-      machineProblemOf(entry),
-    ];
-    const isExplained = cause !== null && ["none", "old", "unreadable"].includes(backup?.state ?? "");
-    return [
-      ...(cause ? [cause] : []),
-      ...(backup && !isExplained ? backupProblems(pair, group, { ...backup, otherStanza }) : []),
-      ...(failure ? [restoreTestProblem(pair, group.name, failure)] : []),
-    ];
-  }
-
-  function explainsArchiving(entry: Entry): boolean {
-    if (!recordOf(entry)) return false;
-    const cause = machineProblemOf(entry)?.code;
-    return (
-      isSettingUp(entry) ||
-      shownState(entry)?.state === "wal-gap" ||
-      cause === "backup-versions" ||
-      cause === "backup-disk-full"
-    );
-  }
-
-  const entriesOf = (pair: string): Entry[] => [...entries().values()].filter((entry) => entry.pair === pair);
-
-  return {
-    records,
-    stateOf: (id) => stateOf(entries().get(id))?.state ?? null,
-    needOf(id) {
-      const report = entries().get(id)?.report;
-      return report ? backupNeed(report) : null;
-    },
-    rangesOf: (id) => entries().get(id)?.ranges?.list ?? null,
-    otherStanzaOf: (id) => entries().get(id)?.otherStanza ?? null,
-    async refresh(id) {
-      const entry = entries().get(id);
-      if (entry) await check(entry);
-      return stateOf(entry)?.state ?? null;
-    },
-    forget(id) {
-      const entry = entries().get(id);
-      // A new entry, so that the answer to a running check is dropped too.
-      if (entry)
-        entries().set(id, {
-          ...entry,
-          report: null,
-          ranges: undefined,
-          otherStanza: null,
-          dueMs: 0,
-          machinesDueMs: 0,
-        });
-    },
-    expectFirstBackup(id) {
-      const entry = entries().get(id);
-      if (entry) entry.expectedAtMs = clock.monotonicMs();
-    },
-    isExpected: ({ code, place, key }) =>
-      code === "archiving-failing" &&
-      entriesOf(place.name).some(
-        (entry) => key.includes(`${code} ${entry.group.name}/`) && explainsArchiving(entry),
-      ),
-    proofRisks: (pair) =>
-      entriesOf(pair).flatMap((entry) => {
-        const { name } = entry.group;
-        const record = recordOf(entry);
-        if (!record || (record.lastTest !== null && record.testFailure === null)) return [];
-        const isFollowing = monitor.of(pair).some((one) => one.name === name && one.cause === "following");
-        const failure = record.testFailure ?? record.lastFailure;
-        return isFollowing ? [] : unprovenRestoreRisk(pair, name, failure?.message ?? null);
-      }),
-    tick() {
-      for (const entry of entries().values()) checkIfDue(entry);
-    },
-    problems: () => [...entries().values()].flatMap(problemsOf),
-    withBackups: (services) =>
-      services.map((service) => {
-        const backup = shownState(entries().get(service.id));
-        return backup ? { ...service, backup } : service;
-      }),
-    async inspect(pair) {
-      const risks = entriesOf(pair).map(async (entry) =>
-        backupRisks(pair, entry.group, { failure: await check(entry), backup: shownState(entry) }),
-      );
-      return (await Promise.all(risks)).flat();
-    },
-  };
 }

@@ -1,11 +1,13 @@
 /** B-backup: has the machines of a new repository checked, before a plan turns archiving on. */
-import { createRefusal, isSameJson, type Refusal, type Repository } from "@bulkhead/core/fleet";
-import { backupSetupFindings, groupPolicyOf, scheduleOf } from "@bulkhead/core/mscs";
+import assert from "node:assert/strict";
+import { isSameJson, type Refusal, type Repository } from "@bulkhead/core/fleet";
+import { type BackupSetup, backupSetupRefusals, groupPolicyOf, scheduleOf } from "@bulkhead/core/mscs";
 import { type Plan, repositoriesIn } from "@bulkhead/core/plan";
 import { serviceId } from "@bulkhead/core/services";
 import { mscsPairs } from "../../../base/plan-clusters.ts";
-import { type AskSources, askDatabase } from "../../nodes/ask-database.ts";
-import { isWatchable } from "./machines.ts";
+import { askDatabase } from "../../nodes/ask-database.ts";
+import { findDatabase } from "../catalog.ts";
+import type { PostgresqlContext } from "../context.ts";
 
 const placeOf = ({ cluster, group, machine, directory, s3 }: Repository): unknown[] => [
   cluster,
@@ -15,40 +17,49 @@ const placeOf = ({ cluster, group, machine, directory, s3 }: Repository): unknow
   s3?.endpoint ?? null,
 ];
 
-/** `bytesOf` is the size of a deployed database, by its service's ID. */
-export async function checkBackups(
-  sources: AskSources,
-  plan: Plan,
-  bytesOf: (id: string) => Promise<number>,
-): Promise<Refusal[]> {
-  const deployed = repositoriesIn(sources.fleetCache.applied?.plan.policies ?? {}).map(placeOf);
+export async function checkBackups(context: PostgresqlContext, plan: Plan): Promise<Refusal[]> {
+  const deployed = repositoriesIn(context.fleetCache.applied?.plan.policies ?? {}).map(placeOf);
   const added = repositoriesIn(plan.policies).filter(
     (one) => !deployed.some((old) => isSameJson(old, placeOf(one))),
   );
   const checks = added.map(async (repository): Promise<Refusal[]> => {
     const { cluster, group, machine, nodes, directory, s3 } = repository;
-    const id = serviceId(cluster, group);
     const asking = [machine, ...nodes].map(async ({ node }) => {
       const request = {
         ask: "backupCheck",
         directory: node === machine.node && !s3 ? directory : null,
       } as const;
-      const answer = isWatchable(sources, node) && (await askDatabase(sources, node, request));
-      return answer && answer.ok ? [{ ...answer.value, node }] : [];
+      return { node, answer: await askDatabase(context, node, request) };
     });
+    const [answers, size] = await Promise.all([
+      Promise.all(asking),
+      sizeOf(context, serviceId(cluster, group)),
+    ]);
     const pair = mscsPairs(plan).find((one) => one.cluster === cluster);
-    const hasTests = scheduleOf((pair && groupPolicyOf(pair, group)?.backup) ?? {}).testEveryDays > 0;
-    const [machines, dataBytes] = [(await Promise.all(asking)).flat(), await bytesOf(id)];
-    return backupSetupFindings({ repository, machines, dataBytes, hasTests }).map(
-      ({ isError, message, fix }) => ({
-        ...createRefusal("B-backup", [["fleet", `mscs.${cluster}.groups.${group}.backup`]], {
-          message: isError ? `Bulkhead cannot back up ${id}` : `The backups of ${id} may run out of room`,
-          reason: message,
-          fix,
-        }),
-        severity: isError ? "error" : "warn",
-      }),
-    );
+    const backup = pair && groupPolicyOf(pair, group)?.backup;
+    assert(backup, "A repository belongs to a group of the plan");
+    return backupSetupRefusals({
+      repository,
+      machines: answers.flatMap(({ node, answer }) => (answer.ok ? { ...answer.value, node } : [])),
+      unanswered: answers.flatMap(({ node, answer }) => (answer.ok ? [] : { node, why: answer.message })),
+      hasTests: scheduleOf(backup).testEveryDays > 0,
+      ...size,
+    });
   });
   return (await Promise.all(checks)).flat();
+}
+
+/** A database that is not deployed yet is empty. */
+async function sizeOf(
+  { fleetCache, readings }: PostgresqlContext,
+  id: string,
+): Promise<Pick<BackupSetup, "dataBytes" | "isSizeKnown">> {
+  const database = findDatabase(fleetCache, id);
+  if (!database) return { dataBytes: 0, isSizeKnown: true };
+  await readings.read(database, 60_000);
+  const sizes = readings.running(database)[0]?.status.databases.map(({ bytes }) => bytes) ?? [null];
+  return {
+    dataBytes: sizes.reduce<number>((sum, bytes) => sum + (bytes ?? 0), 0),
+    isSizeKnown: !sizes.includes(null),
+  };
 }

@@ -1,16 +1,10 @@
 /** Stores the record of each database whose backups Bulkhead takes. */
 
-import { type BackupRecord, type MscsGroup, newBackupRecord, stanzaOf } from "@bulkhead/core/mscs";
+import { type BackupRecord, newBackupRecord } from "@bulkhead/core/mscs";
 import { createSerialQueue } from "@bulkhead/runtime";
 import type { Base } from "../../../base/feature.ts";
 
 const setting = "database-backups";
-
-/** Changes when the backups that were taken so far no longer count. */
-export function repositoryIdOf(pair: string, group: MscsGroup): string {
-  const { machine, directory, s3, encryptionKey } = group.backup ?? {};
-  return JSON.stringify([stanzaOf(pair, group), machine, directory, s3?.endpoint, s3?.bucket, encryptionKey]);
-}
 
 export class BackupRecords {
   readonly #base: Pick<Base, "db" | "feed">;

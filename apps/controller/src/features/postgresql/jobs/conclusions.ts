@@ -83,7 +83,8 @@ export function conclusion(
     at,
     action: "database.finish",
     object: { kind: "job", name: row.id },
-    outcome: state === "failed" ? "failed" : "done",
+    // As for a deployment, a canceled job has not done its work. `state` tells the two apart.
+    outcome: state === "done" ? "done" : "failed",
     detail: { ...jobDetail(row), state, message: render(message) },
   });
   return { message, record: { event } };

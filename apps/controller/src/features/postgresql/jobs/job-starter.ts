@@ -1,15 +1,14 @@
 /** Starts database jobs one at a time, and audits each request. */
-
 import type { Actor } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
 import type { Refusal } from "@bulkhead/core/fleet";
+import { type Database, databaseJobRefusal, type Objection } from "@bulkhead/core/mscs";
+import type { JobRow } from "@bulkhead/db";
 import { createSerialQueue } from "@bulkhead/runtime";
 import { eventBy } from "../../../base/audit-events.ts";
 import { refuse } from "../../jobs/job-events.ts";
-import type { RunningJob } from "../../jobs/running-job.ts";
-import type { Database, Sources } from "../database.ts";
-import { type Objection, refusalOf } from "./refusals.ts";
-import { jobRow, type PlannedJob } from "./stored-job.ts";
+import type { PostgresqlContext } from "../context.ts";
+import { inputOf, jobRow, type PlannedJob } from "./stored-job.ts";
 
 /** The audit action, and the words that complete "ID cannot be". */
 const requests = {
@@ -18,9 +17,10 @@ const requests = {
   restore: "restored",
   follow: "copied from its source",
   cutover: "cut over",
+  restart: "restarted",
 };
 
-export interface Request {
+export interface JobRequest {
   actor: Actor;
   database: Database;
   verb: keyof typeof requests;
@@ -28,48 +28,72 @@ export interface Request {
 
 export type Started = { id: string } | { refusals: Refusal[] };
 
-export function runningBackupJob({ runner }: Sources, { id }: Database): RunningJob | undefined {
-  return runner.running("backup").find(({ row }) => row.subject === id);
+export function refusalsOf(
+  { database, verb }: Omit<JobRequest, "actor">,
+  why: Objection,
+): { refusals: Refusal[] } {
+  return { refusals: [databaseJobRefusal(database.id, requests[verb], why)] };
+}
+
+export function runningJobOn(
+  { runner }: PostgresqlContext,
+  kind: "backup" | "database",
+  { id }: Database,
+): JobRow | undefined {
+  return runner.running(kind).find(({ row }) => row.subject === id)?.row;
 }
 
 export class JobStarter {
-  readonly #sources: Sources;
+  readonly #context: PostgresqlContext;
   readonly #starts = createSerialQueue();
 
-  constructor(sources: Sources) {
-    this.#sources = sources;
+  constructor(context: PostgresqlContext) {
+    this.#context = context;
   }
 
   /** No other job starts between `decide` and the new job. `decide` can also name a running job that does the same work. */
-  start(request: Request, decide: () => PlannedJob | Objection | { id: string }): Promise<Started> {
+  start(request: JobRequest, decide: () => PlannedJob | Objection | { id: string }): Promise<Started> {
     return this.#starts.run(async () => {
       const planned = decide();
       if ("id" in planned) return planned;
       if ("code" in planned) return await this.refuse(request, planned);
-      const row = jobRow(request.database, planned, {
-        actor: request.actor,
-        now: this.#sources.clock.nowMs(),
-      });
-      const { at, backup, isSourceLost } = planned;
-      const detail = {
-        job: row.id,
-        ...(at !== undefined && { at }),
-        ...(backup && { backup }),
-        ...(isSourceLost && { isSourceLost }),
-      };
-      await this.#sources.runner.create(row, this.#event(request, detail));
-      return { id: row.id };
+      const { actor, database } = request;
+      return await this.#create(
+        request,
+        jobRow(database, planned, { actor, now: this.#context.clock.nowMs() }),
+      );
     });
   }
 
-  refuse(request: Request, why: Objection): Promise<Started> {
-    const refusal = refusalOf(request.database.id, requests[request.verb], why);
-    return refuse(this.#sources.db, this.#event(request, {}), [refusal]);
+  /** Like `start`, for a job that has its own stored form. */
+  startRow(request: JobRequest, decide: () => JobRow | Refusal): Promise<Started> {
+    return this.#starts.run(async () => {
+      const row = decide();
+      return await ("rule" in row
+        ? refuse(this.#context.db, this.#event(request), [row])
+        : this.#create(request, row));
+    });
   }
 
-  #event({ actor, database: { pair, group }, verb }: Request, detail: Record<string, unknown>): AuditEvent {
+  refuse(request: JobRequest, why: Objection): Promise<Started> {
+    return refuse(this.#context.db, this.#event(request), refusalsOf(request, why).refusals);
+  }
+
+  async #create(request: JobRequest, row: JobRow): Promise<Started> {
+    const { at, backup, isSourceLost } = inputOf(row);
+    const detail = {
+      job: row.id,
+      ...(at !== undefined && { at }),
+      ...(backup && { backup }),
+      ...(isSourceLost && { isSourceLost }),
+    };
+    await this.#context.runner.create(row, this.#event(request, detail));
+    return { id: row.id };
+  }
+
+  #event({ actor, database: { pair, group }, verb }: JobRequest, detail: object = {}): AuditEvent {
     return eventBy(actor, {
-      at: this.#sources.clock.nowMs(),
+      at: this.#context.clock.nowMs(),
       action: `database.${verb}`,
       object: { kind: "group", name: group.name },
       outcome: "done",

@@ -1,33 +1,42 @@
-/** Runs a job's steps in order. A step is a check that is repeated until it has a result, so it can start again at any time. */
+/**
+ * Runs the steps of a backup, a restore or a cutover in order. A step is a check that is repeated until it has a result, so it can start
+ * again at any time. Long work is a task that a machine runs in its own unit. The step's ID names that task, so asking again never
+ * repeats finished work.
+ */
+import assert from "node:assert/strict";
 import { defineMessages, type Message, paragraph, verbatim } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
-import type { DatabaseRequest } from "@bulkhead/core/mscs";
+import type {
+  DatabaseRequest,
+  DatabaseStepState,
+  DatabaseStepVerdict,
+  DatabaseTask,
+} from "@bulkhead/core/mscs";
 import type { JobStepRow } from "@bulkhead/db";
-import { ignoreCancel, type Job, type StepResult, type StepStatus } from "../../jobs/job-kind.ts";
+import { ignoreCancel, type Job, type StepResult } from "../../jobs/job-kind.ts";
+import type { PollCheck, Sender } from "../../jobs/poll.ts";
 import { type Asked, askDatabase } from "../../nodes/ask-database.ts";
-import { type Database, findDatabase, type Sources } from "../database.ts";
+import { findDatabase, observe } from "../catalog.ts";
+import { commandPair, groupCommand, type PostgresqlContext } from "../context.ts";
 import { type Action, dataOf, inputOf, type StepData } from "./stored-job.ts";
 
-export interface Progress {
-  /** `busy`: a machine reports that it is working, which may take hours. `waiting` and `blocked` halt the job if they last. */
-  state: "done" | "skipped" | "failed" | "busy" | "waiting" | "blocked";
-  message: Message;
+export interface Progress extends DatabaseStepVerdict {
   data?: Partial<StepData>;
 }
 
-export interface Step {
-  sources: Sources;
+export interface DatabaseStep extends DatabaseStepState {
+  context: PostgresqlContext;
   job: Job;
   row: JobStepRow;
-  database: Database;
   node: string;
   /** The job was interrupted, in this step or an earlier one. */
   isResumed: boolean;
-  /** What the step has last sent since the controller started. */
-  sent: { atMs: number; error: Message | null } | null;
+  sender: Sender;
 }
 
-export type Check = (step: Step) => Progress | Promise<Progress>;
+export type StepChecks = Partial<Record<Action, (step: DatabaseStep) => Progress | Promise<Progress>>>;
+
+const resendMs = 15_000;
 
 /** Enough for a machine to reboot. Clients wait during a cutover, so the admin gets to decide sooner. */
 const patienceMs = (action: Action): number => (action === "promote" ? 120_000 : 600_000);
@@ -38,11 +47,11 @@ const say = defineMessages({
 });
 
 /** Lets a cancellation or the controller's stop interrupt a request that is slow to answer. */
-export async function interruptibly<T>({ job, sources }: Step, work: Promise<T>): Promise<T> {
+export async function interruptibly<T>({ job, context }: DatabaseStep, work: Promise<T>): Promise<T> {
   let isSettled = false;
   const settle = (): void => {
     isSettled = true;
-    sources.feed.notify();
+    context.feed.notify();
   };
   work.then(settle, settle);
   await job.until(() => isSettled, { everyMs: 10 });
@@ -50,13 +59,13 @@ export async function interruptibly<T>({ job, sources }: Step, work: Promise<T>)
 }
 
 export function ask<Request extends DatabaseRequest>(
-  step: Step,
+  step: DatabaseStep,
   node: string,
   request: Request,
 ): Promise<Asked<Request["ask"]>> {
   // The primary waits until a mark is archived, and reads WAL for a plan.
   const timeoutMs = request.ask === "mark" || request.ask === "planRestore" ? 120_000 : 30_000;
-  return interruptibly(step, askDatabase(step.sources, { node, timeoutMs }, request));
+  return interruptibly(step, askDatabase(step.context, { node, timeoutMs }, request));
 }
 
 /** A closed link and a failure on the node have the same code, so only a refusal is final. */
@@ -64,55 +73,84 @@ export function unanswered({ code, message }: { code: string; message: string })
   return { state: code === "refused" ? "failed" : "blocked", message: verbatim(message) };
 }
 
-export class StepRunner {
-  readonly #sources: Sources;
-  readonly #checks: Partial<Record<Action, Check>>;
-  readonly #statuses = new WeakMap<JobStepRow, StepStatus>();
+/** The controller waits for these requests when it stops. */
+export const cleanUpTimeoutMs = 10_000;
 
-  constructor(sources: Sources, checks: Partial<Record<Action, Check>>) {
-    this.#sources = sources;
-    this.#checks = checks;
-  }
+const taskId = ({ jobId, position }: JobStepRow): string => `${jobId}.${position}`;
 
-  /** Resolves to false if a step has failed, or the job was canceled. */
-  async run(job: Job, isResumed: boolean): Promise<boolean> {
-    for (const row of job.row.steps) {
-      await job.runSteps([row], () => this.#repeat(job, row, isResumed)).catch(ignoreCancel);
-      if (row.state !== "done" && row.state !== "skipped") return false;
-    }
-    return true;
-  }
+export async function runTask(step: DatabaseStep, task: DatabaseTask): Promise<Progress> {
+  const answer = await ask(step, step.node, { ask: "task", id: taskId(step.row), task });
+  if (!answer.ok) return unanswered(answer);
+  const { state, message, restored } = answer.value;
+  return {
+    state: state === "running" ? "busy" : state,
+    message: verbatim(message),
+    ...(restored && { data: { restored } }),
+  };
+}
 
-  status(row: JobStepRow): StepStatus | null {
-    return this.#statuses.get(row) ?? null;
-  }
+/** For a step that ended without the task's own result. */
+export async function stopTask(context: PostgresqlContext, row: JobStepRow | undefined): Promise<void> {
+  if (!row || (row.state !== "canceled" && !dataOf(row).hasGivenUp)) return;
+  const request = { ask: "stopTask", id: taskId(row) } as const;
+  await askDatabase(context, { node: dataOf(row).node, timeoutMs: cleanUpTimeoutMs }, request);
+}
 
-  async #repeat(job: Job, row: JobStepRow, isResumed: boolean): Promise<StepResult> {
-    const sources = this.#sources;
-    const { action, node } = dataOf(row);
-    const check = this.#checks[action];
-    if (!check) throw new Error(`Unknown step: ${action}`);
-    const giveUp = (message: Message): StepResult => ({
-      state: "failed",
-      message,
-      data: { ...dataOf(row), hasGivenUp: true },
-    });
-    let sent: Step["sent"] = null;
-    for (let busyAtMs = sources.clock.monotonicMs(); ; ) {
-      // Throws if the job was canceled before the controller restarted.
-      await job.until(() => true);
-      const database = findDatabase(sources, inputOf(job.row));
-      if ("missing" in database) return giveUp(say("removed", job.row.subject));
-      const step: Step = { sources, job, row, database, node, isResumed, sent };
-      const { state, message, data } = await check(step);
-      sent = step.sent;
-      if (state === "done" || state === "skipped" || state === "failed")
-        return { state, message, data: { ...dataOf(row), ...data } };
-      this.#statuses.set(row, { text: message, isBlocked: state === "blocked" });
-      if (state === "busy") busyAtMs = sources.clock.monotonicMs();
-      if (sources.clock.monotonicMs() - busyAtMs >= patienceMs(action))
-        return giveUp(paragraph(message, say("no-progress", patienceMs(action))));
-      await job.until(() => false, { withinMs: state === "waiting" ? 100 : 1_000 });
-    }
+/** Resolves to false if a step has failed, or the job was canceled. */
+export async function runSteps(
+  context: PostgresqlContext,
+  job: Job,
+  { checks, isResumed }: { checks: StepChecks; isResumed: boolean },
+): Promise<boolean> {
+  for (const row of job.row.steps) {
+    await job.runSteps([row], () => runStep({ context, job, row, isResumed }, checks)).catch(ignoreCancel);
+    if (row.state !== "done" && row.state !== "skipped") return false;
   }
+  return true;
+}
+
+function runStep(
+  fixed: Pick<DatabaseStep, "context" | "job" | "row" | "isResumed">,
+  checks: StepChecks,
+): Promise<StepResult> {
+  const { context, job, row } = fixed;
+  const { action, node } = dataOf(row);
+  const [check, { startedAt }] = [checks[action], row];
+  assert(check && startedAt !== null, `The step ${action} is known and has started`);
+  const giveUp = (message: Message): StepResult => ({
+    state: "failed",
+    message,
+    data: { ...dataOf(row), hasGivenUp: true },
+  });
+  const repeat: PollCheck<StepResult> = async (sender) => {
+    // Throws if the job was canceled before the controller restarted.
+    await job.until(() => true);
+    const database = findDatabase(context.fleetCache, job.row.subject);
+    if (!database) return { result: giveUp(say("removed", job.row.subject)) };
+    const [live, elapsedMs] = [observe(context, database), context.clock.nowMs() - startedAt];
+    const step = { ...fixed, node, sender, database, live, elapsedMs };
+    const { state, message, data } = await sendCommand(step, await check(step));
+    if (state === "done" || state === "skipped" || state === "failed")
+      return { result: { state, message, data: { ...dataOf(row), ...data } } };
+    return {
+      status: { text: message, isBlocked: state === "blocked" },
+      isBusy: state === "busy",
+      ifOverdue: giveUp(paragraph(message, say("no-progress", patienceMs(action)))),
+      ...(state === "waiting" && { pauseMs: 100 }),
+    };
+  };
+  return job.poll(repeat, { step: row, patienceMs: patienceMs(action) });
+}
+
+async function sendCommand(step: DatabaseStep, progress: Progress): Promise<Progress> {
+  const { context, database, job, sender } = step;
+  const { command } = progress;
+  if (!command) return progress;
+  if (!sender.hasSentWithin(resendMs)) {
+    const request = { order: groupCommand(database, command), actor: inputOf(job.row).actor };
+    const sending = sender.send(() => commandPair(context, database, request));
+    // Not interrupted by a cancellation, whose cleanup must know whether the group is offline.
+    await (command === "offline" ? sending : interruptibly(step, sending));
+  }
+  return sender.error ? { state: "blocked", message: sender.error } : progress;
 }

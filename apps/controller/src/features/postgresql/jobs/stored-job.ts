@@ -1,12 +1,12 @@
 /** The stored form of the jobs, and the steps that each job consists of. */
+
+import assert from "node:assert/strict";
 import type { Actor, DatabaseTarget } from "@bulkhead/api";
-import type { Mark, Restored } from "@bulkhead/core/mscs";
+import { type Database, type Mark, type Restored, repositoryIdOf } from "@bulkhead/core/mscs";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import { type NewStep, newJob } from "../../jobs/job-kind.ts";
-import { repositoryIdOf } from "../backups/records.ts";
-import type { Database } from "../database.ts";
 
-export const replacingWork = ["restore", "follow", "cutover"] as const;
+const replacingWork = ["restore", "follow", "cutover"] as const;
 
 export interface JobInput extends DatabaseTarget {
   work: (typeof replacingWork)[number] | "backup";
@@ -56,6 +56,10 @@ export interface StepData {
 export const inputOf = ({ input }: JobRow): JobInput => input as JobInput;
 export const dataOf = ({ data }: JobStepRow): StepData => data as StepData;
 
+export function isReplacement({ kind, input }: JobRow): boolean {
+  return kind === "database" && replacingWork.some((work) => work === (input as JobInput | null)?.work);
+}
+
 export function stepOf({ steps }: JobRow, ...actions: Action[]): JobStepRow | undefined {
   return steps.find((step) => actions.includes(dataOf(step).action));
 }
@@ -77,11 +81,16 @@ export interface PlannedJob extends Omit<JobInput, keyof DatabaseTarget | "actor
   steps: readonly PlannedStep[];
 }
 
+export function backupMachineOf({ backup }: Database["group"]): string {
+  assert(backup?.machine, "Bulkhead takes the backups of this group");
+  return backup.machine;
+}
+
 export function backupJob(
   { id, group }: Database,
   { hasBackup, hasTest }: { hasBackup: boolean; hasTest: boolean },
 ): PlannedJob {
-  const machine = group.backup?.machine ?? "";
+  const machine = backupMachineOf(group);
   const backup = (["schedule", "back-up"] as const).map((action): PlannedStep => [action, machine]);
   const test: PlannedStep[] = [["mark"], ["install", machine], ["test", machine], ["plan"]];
   return {

@@ -1,7 +1,26 @@
-/** The jobs that give a pair other data: a restore, a new copy of the source, and a cutover. They hold the pair's lock throughout. */
-import { defineMessages, type Message, paragraph } from "@bulkhead/core/fleet";
-import { newBackupRecord } from "@bulkhead/core/mscs";
-import type { JobRow, JobStepRow } from "@bulkhead/db";
+/**
+ * The jobs that give a pair other data: a restore, a new copy of the source, and a cutover. They hold the pair's lock throughout.
+ *
+ * A restore prepares its copy while the database runs, and switches to it only while both nodes report the group as offline. No data is
+ * deleted, only set aside. Until then, a job that halts or is canceled brings the database back online. Afterward, only an admin can
+ * choose between the two versions, so the job refuses to be canceled unless it is blocked.
+ */
+import { defineMessages, type Message, paragraph, verbatim } from "@bulkhead/core/fleet";
+import {
+  awaitPromotion,
+  type Database,
+  type DatabaseTask,
+  holdDataChange,
+  holdPromotion,
+  judgeArchiving,
+  judgeFollowing,
+  judgeOffline,
+  judgeOnline,
+  judgePromotion,
+  judgeProtected,
+  newBackupRecord,
+} from "@bulkhead/core/mscs";
+import type { JobStepRow } from "@bulkhead/db";
 import {
   type CancelRefusal,
   type Conclusion,
@@ -12,36 +31,30 @@ import {
   type StepStatus,
 } from "../../jobs/job-kind.ts";
 import { askDatabase } from "../../nodes/ask-database.ts";
-import { type Database, findDatabase, observe, type Sources } from "../database.ts";
+import { findDatabase, observe } from "../catalog.ts";
+import { commandPair, groupCommand, type PostgresqlContext } from "../context.ts";
 import { conclusion, replacementResult } from "../jobs/conclusions.ts";
-import { ask, type Progress, type Step, StepRunner, unanswered } from "../jobs/step-runner.ts";
 import {
-  dataOf,
-  hasBegun,
-  inputOf,
-  type JobInput,
-  replacingWork,
-  stepOf,
-  suffixOf,
-} from "../jobs/stored-job.ts";
-import { cleanUpTimeoutMs, runTask, stopTask } from "../jobs/tasks.ts";
-import { promote } from "./cutover.ts";
-import {
-  bringOnline,
-  commandGroup,
-  followSource,
-  takeOffline,
-  untilProtected,
-  whileOffline,
-} from "./pair-steps.ts";
+  ask,
+  cleanUpTimeoutMs,
+  type DatabaseStep,
+  interruptibly,
+  type Progress,
+  runSteps,
+  runTask,
+  type StepChecks,
+  stopTask,
+  unanswered,
+} from "../jobs/step-runner.ts";
+import { dataOf, hasBegun, inputOf, isReplacement, stepOf, suffixOf } from "../jobs/stored-job.ts";
+import { askFollowers } from "./move-in-requests.ts";
 
 const cleanUpMs = 60_000;
-const failoverMs = 60_000;
+/** The judgment that accepted a cutover holds for this long, which saves the usual one a second round of requests. */
+const judgedMs = 2_000;
+const promoteAgainMs = 10_000;
 
 const say = defineMessages({
-  archived: (node: string) => `The archive has all WAL of ${node}.`,
-  "awaits-primary": () => "Waiting for a primary to archive its latest WAL.",
-  "not-archived": () => "No primary has archived its latest WAL, so the restore uses the archive as it is.",
   switching: (id: string) => ({
     reason: `The data of ${id} is being switched, and stopping now would leave it offline.`,
     fix: "Wait for the job. You can cancel it whenever a step is blocked.",
@@ -52,29 +65,17 @@ const say = defineMessages({
     `The restored copy on ${node} could not be removed. The next restore replaces it.`,
 });
 
-export function isReplacement({ kind, input }: JobRow): boolean {
-  return kind === "database" && replacingWork.some((work) => work === (input as JobInput | null)?.work);
-}
-
-/** Never fails, because a restore is needed most when the primary is gone. It waits for a failover, whose winner has the same WAL. */
-async function archive(step: Step): Promise<Progress> {
-  const { sources, database, row } = step;
-  const skipped: Progress = { state: "skipped", message: say("not-archived") };
-  if (sources.backups.stateOf(database.id) === "foreign") return skipped;
-  const live = observe(sources, database);
-  const primary = live?.primary;
-  const answer = primary ? await ask(step, primary, { ask: "mark", ...database.target }) : null;
-  if (primary && answer?.ok)
-    return answer.value.isArchived ? { state: "done", message: say("archived", primary) } : skipped;
-  const mayReturn = primary || !live || live.instances.some(({ canBePromoted }) => canBePromoted);
-  const isPatient = sources.clock.nowMs() - (row.startedAt ?? 0) < failoverMs;
-  return mayReturn && isPatient && !live?.group.isOrderedOffline
-    ? { state: "blocked", message: say("awaits-primary") }
-    : skipped;
+async function archive(step: DatabaseStep): Promise<Progress> {
+  const { context, database, live } = step;
+  // The archive of another database takes no WAL.
+  if (context.backups.reportOf(database.id)?.result === "foreign")
+    return judgeArchiving(step, { isArchived: false });
+  const answer = live?.primary ? await ask(step, live.primary, { ask: "mark", ...database.target }) : null;
+  return judgeArchiving(step, answer?.ok ? answer.value : null);
 }
 
 /** Only now is the size of the data known that the peer must copy. */
-async function prepare(step: Step): Promise<Progress> {
+async function prepare(step: DatabaseStep): Promise<Progress> {
   const { nodes, target } = step.database;
   const { at = null, backup = null } = inputOf(step.job.row);
   const progress = await runTask(step, { kind: "prepare-restore", ...target, at, backup });
@@ -86,12 +87,57 @@ async function prepare(step: Step): Promise<Progress> {
   return shortage === null ? progress : { state: "failed", message: say("no-room", peer, shortage) };
 }
 
-function replaceData(step: Step, hasRestore: boolean): Promise<Progress> {
-  const suffix = suffixOf(step.job.row);
-  return whileOffline(step, () =>
-    runTask(step, { kind: "replace-data", ...step.database.target, suffix, hasRestore }),
-  );
+async function changeData(step: DatabaseStep, task: DatabaseTask): Promise<Progress> {
+  const hold = holdDataChange(step);
+  // The task may still be running.
+  return hold ? { ...hold, data: { hasGivenUp: true } } : await runTask(step, task);
 }
+
+function replaceData(step: DatabaseStep, hasRestore: boolean): Promise<Progress> {
+  return changeData(step, {
+    kind: "replace-data",
+    ...step.database.target,
+    suffix: suffixOf(step.job.row),
+    hasRestore,
+  });
+}
+
+async function promote(step: DatabaseStep): Promise<Progress> {
+  const { context, database, node, job, isResumed, sender } = step;
+  const isJudged =
+    !isResumed && sender.attempts === 0 && context.clock.nowMs() - job.row.startedAt <= judgedMs;
+  if (!isJudged) {
+    const isAsked = sender.error === null && sender.hasSentWithin(promoteAgainMs);
+    const chosen = { node, isSourceLost: inputOf(job.row).isSourceLost === true };
+    const verdict =
+      judgePromotion(step, { node, isAsked }) ??
+      holdPromotion(database, await interruptibly(step, askFollowers(context, database)), chosen);
+    if (verdict) return verdict;
+  }
+  const { error } = await sender.send(async () => {
+    const answer = await ask(step, node, { ask: "cutOver", ...database.target });
+    return { error: answer.ok ? null : verbatim(answer.message) };
+  });
+  return error ? { state: "blocked", message: error } : awaitPromotion(node);
+}
+
+const checks: StepChecks = {
+  archive,
+  prepare,
+  offline: judgeOffline,
+  finish: (step) => changeData(step, { kind: "finish-restore", ...step.database.target }),
+  "set-aside": (step) => replaceData(step, false),
+  replace: (step) => replaceData(step, true),
+  online: judgeOnline,
+  follow: judgeFollowing,
+  promote,
+  protect: (step) =>
+    judgeProtected(
+      step,
+      () =>
+        step.context.snapshots.now().mscs.find(({ name }) => name === step.database.pair.cluster)?.protection,
+    ),
+};
 
 export class ReplacementJob implements JobKind {
   readonly name = "database";
@@ -99,50 +145,36 @@ export class ReplacementJob implements JobKind {
   readonly cancelEffect =
     "No data is deleted. Until a node's data is set aside, the database keeps its current data and is brought back online. After that, the job names the next step.";
   readonly owns = isReplacement;
-  readonly #sources: Sources;
-  readonly #steps: StepRunner;
+  readonly #context: PostgresqlContext;
   /** The nodes on which a halted restore has left its files. */
   readonly #staged = new WeakMap<Job, string>();
 
-  constructor(sources: Sources) {
-    this.#sources = sources;
-    this.#steps = new StepRunner(sources, {
-      archive,
-      prepare,
-      offline: takeOffline,
-      finish: (step) =>
-        whileOffline(step, () => runTask(step, { kind: "finish-restore", ...step.database.target })),
-      "set-aside": (step) => replaceData(step, false),
-      replace: (step) => replaceData(step, true),
-      online: bringOnline,
-      follow: followSource,
-      promote,
-      protect: untilProtected,
-    });
+  constructor(context: PostgresqlContext) {
+    this.#context = context;
   }
 
   async run(job: Job, isResumed: boolean): Promise<void> {
-    const isComplete = await this.#steps.run(job, isResumed);
-    const database = findDatabase(this.#sources, inputOf(job.row));
-    if (isComplete || "missing" in database || hasBegun(job.row, "set-aside", "promote")) return;
-    await stopTask(this.#sources, stepOf(job.row, "prepare"));
-    await stopTask(this.#sources, stepOf(job.row, "finish"));
+    const isComplete = await runSteps(this.#context, job, { checks, isResumed });
+    const database = findDatabase(this.#context.fleetCache, job.row.subject);
+    if (isComplete || !database || hasBegun(job.row, "set-aside", "promote")) return;
+    await stopTask(this.#context, stepOf(job.row, "prepare"));
+    await stopTask(this.#context, stepOf(job.row, "finish"));
     await this.#returnToService(job, database);
     await this.#discard(job, database);
   }
 
-  status(_: Job, step: JobStepRow): StepStatus | null {
-    return this.#steps.status(step);
+  status(job: Job, step: JobStepRow): StepStatus | null {
+    return job.statusOf(step);
   }
 
   leftBehind({ state }: JobStepRow): Message | null {
     return state === "running" ? say("left-behind") : null;
   }
 
-  cancelRefusal({ row }: Job): CancelRefusal | null {
+  cancelRefusal(job: Job): CancelRefusal | null {
+    const { row } = job;
     const current = row.steps.find(isUnfinished);
-    if (!current || !hasBegun(row, "set-aside", "promote") || this.#steps.status(current)?.isBlocked)
-      return null;
+    if (!current || !hasBegun(row, "set-aside", "promote") || job.statusOf(current)?.isBlocked) return null;
     const { action } = dataOf(current);
     const isCopying = action === "protect" || (action === "follow" && current.state === "running");
     return isCopying ? null : say("switching", row.subject);
@@ -150,11 +182,11 @@ export class ReplacementJob implements JobKind {
 
   async conclude(job: Job, state: FinalState): Promise<Conclusion> {
     const { row } = job;
-    const { backups, clock } = this.#sources;
+    const { backups, clock } = this.#context;
     const { repository } = inputOf(row);
-    const database = findDatabase(this.#sources, inputOf(row));
-    const live = "missing" in database ? null : observe(this.#sources, database);
-    if (hasBegun(row, "set-aside", "promote") && !("missing" in database) && database.group.backup?.machine) {
+    const database = findDatabase(this.#context.fleetCache, row.subject);
+    const live = database && observe(this.#context, database);
+    if (hasBegun(row, "set-aside", "promote") && database?.group.backup?.machine) {
       // A job that halted earlier may have left an empty database, which must not take over the stanza.
       const mayAdopt = hasBegun(row, "promote") || stepOf(row, "replace")?.state === "done";
       await backups.records.update(row.subject, repository, () => ({
@@ -175,10 +207,11 @@ export class ReplacementJob implements JobKind {
   async #returnToService(job: Job, database: Database): Promise<void> {
     const { wasOffline, actor } = inputOf(job.row);
     if (wasOffline || !hasBegun(job.row, "offline")) return;
+    const order = groupCommand(database, "online");
     let isSent = false;
     const isOnline = async (): Promise<boolean> => {
-      isSent ||= (await commandGroup(this.#sources, database, { verb: "online", actor })) === null;
-      return isSent && observe(this.#sources, database)?.group.isOrderedOffline === false;
+      isSent ||= (await commandPair(this.#context, database, { order, actor })).error === null;
+      return isSent && observe(this.#context, database)?.group.isOrderedOffline === false;
     };
     await job.until(isOnline, { withinMs: cleanUpMs, everyMs: 2_000, ignoresCancel: true });
   }
@@ -191,7 +224,7 @@ export class ReplacementJob implements JobKind {
     this.#staged.set(job, node);
     const isOver = async (): Promise<boolean> => {
       const request = { ask: "task", id: `${job.row.id}.discard`, task } as const;
-      const answer = await askDatabase(this.#sources, { node, timeoutMs: cleanUpTimeoutMs }, request);
+      const answer = await askDatabase(this.#context, { node, timeoutMs: cleanUpTimeoutMs }, request);
       if (answer.ok && answer.value.state === "done") this.#staged.delete(job);
       return !answer.ok || answer.value.state !== "running";
     };

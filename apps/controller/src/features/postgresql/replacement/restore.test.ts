@@ -59,6 +59,22 @@ it("says which commit is the last, and what else goes back", async () => {
   );
 });
 
+it("says that the slots and subscriptions of a server that is down are unknown", async () => {
+  const rig = await DatabaseRig.open({ data: null });
+  expect(await rig.api.planRestore(request)).toMatchObject({
+    consequences: expect.arrayContaining([expect.stringContaining("slots and subscriptions are unknown")]),
+  });
+});
+
+it("audits a canceled restore as failed, with its state", async () => {
+  const [rig, started] = await begin();
+  await cancel(rig, started.id);
+  await rig.end(started);
+  expect(rig.events.filter(({ action }) => action === "database.finish")).toMatchObject([
+    { outcome: "failed", detail: { state: "canceled" } },
+  ]);
+});
+
 it("changes nothing if the other node has no room, before or after the replay", async () => {
   const [rig, started] = await begin();
   rig.pair.at("db-2").shortage = "It needs 9 MB.";

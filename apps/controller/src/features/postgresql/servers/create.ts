@@ -3,24 +3,24 @@ import { randomBytes, randomUUID } from "node:crypto";
 import type { Actor, CreatedDatabase } from "@bulkhead/api";
 import { type AuditEvent, requestedSuffix } from "@bulkhead/core/audit";
 import { createRefusal, type Refusal, type RefusalText, render } from "@bulkhead/core/fleet";
-import { connectionUri } from "@bulkhead/core/mscs";
+import { connectionUri, type Database, databaseObjects } from "@bulkhead/core/mscs";
 import { secretMasker } from "@bulkhead/core/secrets";
 import { eventBy, refusalDetail } from "../../../base/audit-events.ts";
 import { refuse } from "../../jobs/job-events.ts";
 import { askDatabase } from "../../nodes/ask-database.ts";
-import { type Database, objectsOf, stateOf, targetOf } from "../catalog.ts";
+import { observe } from "../catalog.ts";
+import type { PostgresqlContext } from "../context.ts";
 import { say } from "../messages.ts";
-import type { Sources } from "../sources.ts";
 
 /** Copying the template database can wait for a checkpoint. */
 const timeoutMs = 120_000;
 
 export async function createDatabase(
-  sources: Sources,
+  context: PostgresqlContext,
   actor: Actor,
   { database, name, isForReplication }: { database: Database; name: string; isForReplication: boolean },
 ): Promise<CreatedDatabase | { refusals: Refusal[] }> {
-  const { db, clock, runner, readings } = sources;
+  const { db, clock, runner, readings } = context;
   const { id, pair, group } = database;
   const requestId = randomUUID();
   const event = (outcome: AuditEvent["outcome"], detail: object = {}): AuditEvent =>
@@ -32,18 +32,18 @@ export async function createDatabase(
       detail: { id: requestId, cluster: pair.cluster, name, isForReplication, ...detail },
     });
   const refusals = (text: RefusalText): Refusal[] => [
-    createRefusal("B-database-job", objectsOf(database), text),
+    createRefusal("B-database-job", databaseObjects(database), text),
   ];
   const holder = runner.lockHolder({ clusters: [pair.cluster], nodes: [] });
   if (holder?.kind === "database")
     return await refuse(db, event("refused"), refusals(render(say("busy", id, holder))));
-  const { primary } = stateOf(sources, database);
-  if (primary === null) return await refuse(db, event("refused"), refusals(render(say("no-primary", id))));
+  const primary = observe(context, database)?.primary;
+  if (!primary) return await refuse(db, event("refused"), refusals(render(say("no-primary", id))));
   // No login may exist that the audit log doesn't know of.
   await db.audit.append({ ...event("done"), action: `database.create${requestedSuffix}` });
   const password = randomBytes(18).toString("hex");
-  const request = { ask: "create", ...targetOf(database), name, isForReplication } as const;
-  const answer = await askDatabase(sources, { node: primary, timeoutMs, password }, request);
+  const request = { ask: "create", ...database.target, name, isForReplication } as const;
+  const answer = await askDatabase(context, { node: primary, timeoutMs, password }, request);
   if (!answer.ok) {
     const failed = refusals(
       render(say("not-created", id, name, { why: answer.message, isUnknown: answer.code === "timeout" })),

@@ -1,16 +1,12 @@
 /** Reads the status of each database's servers, and keeps the latest. */
-import { type DatabaseReading, type DatabaseStatus, transactionRate } from "@bulkhead/core/mscs";
+import { type Database, type DatabaseReading, type ServerAnswer, transactionRate } from "@bulkhead/core/mscs";
 import type { Clock } from "@bulkhead/runtime";
 import { type AskSources, askDatabase } from "../../nodes/ask-database.ts";
-import { type Database, targetOf } from "../catalog.ts";
 
-export interface ServerReading {
-  node: string;
-  status: DatabaseStatus | null;
+export interface ServerReading extends ServerAnswer {
   /** Epoch milliseconds. */
   readAt: number | null;
   atMs: number;
-  error: string | null;
 }
 
 interface Entry {
@@ -92,7 +88,7 @@ export class Readings {
     const answer = await askDatabase(
       this.#sources,
       { node, timeoutMs },
-      { ask: "status", ...targetOf(database) },
+      { ask: "status", ...database.target },
     );
     const atMs = clock.monotonicMs();
     if (!answer.ok) return void entry.servers.set(node, { ...unread(node, answer.message), atMs });

@@ -1,11 +1,11 @@
 /** Stores the load and size of each database once a minute, and reads them back for charts. */
 import type { DatabaseSamples } from "@bulkhead/api";
 import { type DatabaseSample, machineRetention } from "@bulkhead/core/history";
-import { type DatabaseReading, transactionRate } from "@bulkhead/core/mscs";
+import { type Database, type DatabaseReading, transactionRate } from "@bulkhead/core/mscs";
 import { type EveryMinute, everyMinute } from "../../../base/every-minute.ts";
 import type { Base } from "../../../base/feature.ts";
 import { rounded, stepsOf } from "../../service-history/service.ts";
-import { type Database, deployedDatabases } from "../catalog.ts";
+import { deployedDatabases } from "../catalog.ts";
 import type { Readings } from "./readings.ts";
 
 type Options = Pick<Base, "db" | "fleetCache" | "clock" | "log"> & { readings: Readings };

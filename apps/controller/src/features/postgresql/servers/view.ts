@@ -4,12 +4,13 @@ import { serverLogName } from "@bulkhead/core/fields";
 import {
   addressesOfDatabase,
   connectionUri,
+  type Database,
   followersOf,
   type InstanceView,
   sourceName,
 } from "@bulkhead/core/mscs";
 import type { Base } from "../../../base/feature.ts";
-import { type Database, stateOf } from "../catalog.ts";
+import { observe } from "../catalog.ts";
 import type { Readings } from "./readings.ts";
 
 /** However many people watch a database, its servers are asked at most this often. */
@@ -27,10 +28,10 @@ export async function databaseView(
     const cancel = clock.after(patienceMs, resolve);
     void readings.read(database, maxAgeMs).then(cancel).then(resolve);
   });
-  const { seen, instances } = stateOf(sources, database);
-  const followers = seen ? followersOf(seen) : [];
+  const live = observe(sources, database);
+  const followers = live ? followersOf(live.group) : [];
   const servers = readings.servers(database).map(({ node, status, readAt, error }): DatabaseServer => {
-    const reported = instances.find((one) => one.node === node && one.state === "online")?.role;
+    const reported = live?.instances.find((one) => one.node === node && one.state === "online")?.role;
     const isPrimary = status ? status.isPrimary : reported === "primary";
     const standby = followers.some((one) => one.node === node) ? "follower" : "replica";
     return { node, role: isPrimary ? "primary" : status || reported ? standby : null, status, readAt, error };

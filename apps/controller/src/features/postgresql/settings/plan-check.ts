@@ -7,44 +7,55 @@ import {
   type RefusalText,
   render,
 } from "@bulkhead/core/fleet";
-import { type DeclaredChange, declaredChanges, type MscsPolicy, type Source } from "@bulkhead/core/mscs";
+import {
+  type DeclaredChange,
+  databaseIn,
+  databaseObjects,
+  declaredChanges,
+  type MscsPolicy,
+  type Source,
+} from "@bulkhead/core/mscs";
 import { type Plan, withoutEmptyGroups } from "@bulkhead/core/plan";
 import { secretMasker } from "@bulkhead/core/secrets";
 import { mscsPairs } from "../../../base/plan-clusters.ts";
 import { askDatabase } from "../../nodes/ask-database.ts";
-import { databaseIn, objectsOf, stateOf, targetOf } from "../catalog.ts";
+import { observe } from "../catalog.ts";
+import type { PostgresqlContext } from "../context.ts";
 import { say } from "../messages.ts";
-import type { Sources } from "../sources.ts";
 
 /** A node creates and starts a scratch server, and may connect to the source. */
 const timeoutMs = 50_000;
 
-export async function checkDatabases(sources: Sources, plan: Plan): Promise<Refusal[]> {
-  const deployed = mscsPairs(sources.fleetCache.applied?.plan);
+export async function checkDatabases(context: PostgresqlContext, plan: Plan): Promise<Refusal[]> {
+  const deployed = mscsPairs(context.fleetCache.applied?.plan);
   const checks = mscsPairs(plan).flatMap((pair) => {
     const before = deployed.find(({ cluster }) => cluster === pair.cluster);
-    return declaredChanges(before, pair).map((change) => checkChange(sources, pair, change));
+    return declaredChanges(before, pair).map((change) => checkChange(context, pair, change));
   });
   return (await Promise.all(checks)).flat();
 }
 
-async function checkChange(sources: Sources, pair: MscsPolicy, change: DeclaredChange): Promise<Refusal[]> {
+async function checkChange(
+  context: PostgresqlContext,
+  pair: MscsPolicy,
+  change: DeclaredChange,
+): Promise<Refusal[]> {
   const database = databaseIn(pair, change);
-  const source = hasNewSource(change, stateOf(sources, database).primary !== null) && change.resource.follow;
+  const source = hasNewSource(change, Boolean(observe(context, database)?.primary)) && change.resource.follow;
   if (!source && change.names.length === 0 && isSameJson(change.before?.clients ?? [], change.clients))
     return [];
-  const password = source ? sources.namedSecrets.resolve(source.password) : undefined;
+  const password = source ? context.namedSecrets.resolve(source.password) : undefined;
   const policy = withoutEmptyGroups(source ? pair : withoutSources(pair));
-  const request = { ask: "check", ...targetOf(change), policy } as const;
+  const request = { ask: "check", ...database.target, policy } as const;
   const answers = await Promise.all(
     pair.nodes.map(async ({ node }) => ({
       node,
-      answer: await askDatabase(sources, { node, timeoutMs, password }, request),
+      answer: await askDatabase(context, { node, timeoutMs, password }, request),
     })),
   );
   const masked = password ? secretMasker([password]) : (text: string): string => text;
   const refusal = (isError: boolean, text: RefusalText): Refusal => ({
-    ...createRefusal("B-database", objectsOf(database), text),
+    ...createRefusal("B-database", databaseObjects(database), text),
     severity: isError ? "error" : "warn",
   });
   const findings = answers.flatMap(({ node, answer }) =>

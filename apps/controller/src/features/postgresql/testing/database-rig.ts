@@ -1,4 +1,4 @@
-/** The features jobs, backups and database-jobs on a model pair, with a manual clock and storage that outlasts a restart. */
+/** The features jobs and postgresql on a model pair, with a manual clock and storage that outlasts a restart. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Actor, DatabaseJobsContext } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
@@ -11,8 +11,8 @@ import type { Feature } from "../../../base/feature.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
 import type { CommandGuard } from "../../commands/mscs/pairs.ts";
 import { type JobsFeature, startJobs } from "../../jobs/feature.ts";
-import { type BackupsFeature, startBackups } from "../backups/monitor.ts";
-import { startDatabaseJobs } from "../jobs/start.ts";
+import type { BackupMonitor } from "../backups/monitor.ts";
+import { startPostgresql } from "../feature.ts";
 import { ModelPair } from "./model-pair.ts";
 
 export const admin: Actor = { kind: "token", id: "1", name: "Ada" };
@@ -38,7 +38,7 @@ export class DatabaseRig {
   readonly errors: unknown[] = [];
   readonly releases: Pick<JobRow, "startedAt" | "finishedAt">[] = [];
   api!: DatabaseJobsContext;
-  backups!: BackupsFeature;
+  backups!: BackupMonitor;
   jobs!: JobsFeature;
   readonly #policy: MscsPolicy;
   readonly #rows = new Map<string, JobRow>();
@@ -145,15 +145,18 @@ export class DatabaseRig {
     };
     const monitor = { of: () => [this.#service()] };
     const uses = { nodes: { hub }, services: { monitor } };
-    this.backups = startBackups(base, uses as never);
     this.jobs = startJobs(base);
     const protection = () => ({ isProtected: pair.isProtected, why: [] });
-    const feature = await startDatabaseJobs(base, {
+    const feature = await startPostgresql(base, {
       ...uses,
       jobs: this.jobs,
-      backups: this.backups,
+      secrets: {},
+      deployments: { applier: {}, rollouts: {} },
       maintenance: { addWindows() {} },
-      status: { snapshots: { now: () => ({ mscs: [{ name: "data", protection: protection() }] }) } },
+      status: {
+        backups: {},
+        snapshots: { now: () => ({ mscs: [{ name: "data", protection: protection() }] }) },
+      },
       commands: {
         addGuard: (guard: CommandGuard) => this.#guards.push(guard),
         mscs: {
@@ -162,7 +165,8 @@ export class DatabaseRig {
       },
     } as never);
     this.api = feature.services?.("").databaseJobs as DatabaseJobsContext;
-    this.#features = [this.backups, feature];
+    this.backups = feature.backups;
+    this.#features = [feature];
     await this.jobs.resume(null);
   }
 
@@ -209,6 +213,7 @@ export class DatabaseRig {
     const tx = { jobs: { put }, audit: { append: (...events: AuditEvent[]) => this.events.push(...events) } };
     return {
       audit: tx.audit,
+      serviceHistory: { addDatabaseSamples: async () => {} },
       change: (work: (own: typeof tx) => Promise<void>) => work(tx),
       settings: { get: async (key: string) => this.#settings.get(key) ?? null },
       notes: { set: async (key: string, value: string) => isAlive() && this.#settings.set(key, value) },

@@ -31,10 +31,13 @@ export class FakePair {
   primary: string | null = "db-1";
   following: NonNullable<InstanceView["following"]> = "streaming";
   isReplicaReady = true;
+  hasQuorum = true;
   /** A server doesn't start with this value of max_connections. */
   fatalLimit = "";
   /** A replica takes its request to restart only at `release`. */
   isHeld = false;
+  /** The number of moves that are refused before one is accepted. */
+  refusedMoves = 0;
   findings: DatabaseFinding[] = [];
   overrides: DatabaseStatus["overrides"] = [];
   /** For example "restart db-2" and "move db-2". */
@@ -62,7 +65,7 @@ export class FakePair {
   }
 
   report(): void {
-    const { primary: owner, following, isReplicaReady } = this;
+    const { primary: owner, following, isReplicaReady, hasQuorum } = this;
     const instances = this.#agents.map(({ name: node }): InstanceView => {
       if (node === owner) return { node, state: "online", role: "primary", witness: "ready" };
       const standby = { node, state: "online", role: "replica" } as const;
@@ -81,13 +84,18 @@ export class FakePair {
       }),
       sampleResourceView(place),
     ];
-    const view = sampleView({ groups: [sampleGroupView({ ...place, resources })] });
+    const view = sampleView({ hasQuorum, groups: [sampleGroupView({ ...place, resources })] });
     for (const agent of this.#agents)
       agent.status = { service: "mscs", mscs: { ...samplePairStatus(agent.name, view), acts: this.#acts } };
   }
 
   #answer(agent: FakeAgent, { verb, args }: Command): CommandResult {
     const ok = (data: unknown): CommandResult => ({ code: "ok", message: "", data });
+    if (verb === "mscs.order" && this.refusedMoves > 0) {
+      this.refusedMoves--;
+      this.events.push("refused move");
+      return { code: "refused", message: "A transaction is open." };
+    }
     if (verb === "mscs.order") return ok(this.#move(args));
     if (verb === "node.logs") return ok({ entries: [], hasMore: false });
     if (verb !== "node.database") return { code: "failed", message: "unknown" };

@@ -67,7 +67,7 @@ export class ModelPair {
   readonly violations: string[] = [];
   /** The tasks that have finished, as `KIND NODE`. */
   readonly finished: string[] = [];
-  /** Every request but those that watch the backups, as `ASK NODE`. */
+  /** Every request but those that watch the servers and the backups, as `ASK NODE`. */
   readonly asked: string[] = [];
   readonly failing = new Set<DatabaseTask["kind"]>();
   isOrderedOffline = false;
@@ -140,6 +140,7 @@ export class ModelPair {
   answer(node: string, request: DatabaseRequest): object | null {
     const own = this.at(node);
     if (request.ask === "backupStatus") return own.backups;
+    if (request.ask === "status") return status;
     if (request.ask === "stanzas") return { stanzas: this.stanzas };
     if (request.ask === "restorable")
       return { ranges: [{ from: 1_000, to: request.isCurrent ? null : 9_000 }] };
@@ -182,15 +183,15 @@ export class ModelPair {
           dataDir: "/srv/sql",
           lastCommitAt: 4_000,
           copyOptions: null,
-          slots: ["reports"],
-          subscriptions: [{ name: "prices", database: "shop" }],
+          slots: own.runs && ["reports"],
+          subscriptions: own.runs && [{ name: "prices", database: "shop" }],
         };
       case "room":
         return { shortage: own.shortage };
       case "mark":
         return own.runs === "primary" ? mark : null;
       default:
-        return request.ask === "status" ? status : {};
+        return {};
     }
   }
 

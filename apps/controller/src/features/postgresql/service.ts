@@ -1,0 +1,62 @@
+/** The `databases` and `databaseJobs` parts of the API context. */
+import type { DatabaseTarget, Missing, Services } from "@bulkhead/api";
+import type { Database } from "@bulkhead/core/mscs";
+import { backupView, decideBackup } from "./backups/requests.ts";
+import { hasGroup, requireDatabase } from "./catalog.ts";
+import type { PostgresqlContext } from "./context.ts";
+import type { JobStarter } from "./jobs/job-starter.ts";
+import { cutOver, follow, planCutover, planFollow } from "./replacement/move-in-requests.ts";
+import { restore, showRestore } from "./replacement/restore-requests.ts";
+import { createDatabase } from "./servers/create.ts";
+import { readSamples } from "./servers/samples.ts";
+import { databaseView } from "./servers/view.ts";
+import { decideRestart } from "./settings/restart-job.ts";
+
+export function postgresqlServices(
+  context: PostgresqlContext & { starter: JobStarter },
+): Pick<Services, "databases" | "databaseJobs"> {
+  const { fleetCache, starter } = context;
+  async function on<T>(
+    target: DatabaseTarget,
+    work: (database: Database) => Promise<T>,
+  ): Promise<T | Missing> {
+    const database = requireDatabase(fleetCache, target);
+    return "missing" in database ? database : await work(database);
+  }
+  return {
+    databases: {
+      async get(target) {
+        const view = await on(target, (database) => databaseView(context, database));
+        return "missing" in view && hasGroup(fleetCache, target) ? null : view;
+      },
+      samples: (query) => on(query, (database) => readSamples(context, database, query.from)),
+      create: (actor, input) =>
+        on(input, (database) => createDatabase(context, actor, { ...input, database })),
+      restart: (actor, target) =>
+        on(target, (database) => {
+          const request = { actor, database, verb: "restart" } as const;
+          return starter.startRow(request, () => decideRestart(context, request));
+        }),
+    },
+    databaseJobs: {
+      async backup(target) {
+        const database = requireDatabase(fleetCache, target);
+        return "missing" in database ? null : backupView(context, database);
+      },
+      backUp: (actor, input) =>
+        on(input, (database) =>
+          starter.start({ actor, database, verb: input.testOnly ? "test-restore" : "back-up" }, () =>
+            decideBackup(context, database, input.testOnly),
+          ),
+        ),
+      planRestore: (input) => on(input, (database) => showRestore(context, database, input)),
+      restore: (actor, input) =>
+        on(input, (database) => restore(context, { actor, database, verb: "restore" }, input)),
+      planFollow: (input) => on(input, (database) => planFollow(context, database)),
+      follow: (actor, input) => on(input, (database) => follow(context, { actor, database, verb: "follow" })),
+      planCutover: (input) => on(input, (database) => planCutover(context, database)),
+      cutOver: (actor, input) =>
+        on(input, (database) => cutOver(context, { actor, database, verb: "cutover" }, input.isSourceLost)),
+    },
+  };
+}
