@@ -1,6 +1,5 @@
 /** Shared disks on a running pair: upgrading a running group, processes that hold its disk, and the reported causes of failures. */
-import { createHash } from "node:crypto";
-import { type MscsPolicy, stockModel } from "@bulkhead/core/mscs";
+import { stockDigest } from "@bulkhead/testkit/stock-digest";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { applyEdited, owner, waitForHealthyPair } from "../fleet.ts";
 import { bulkhead, inNode, tiers, until } from "../system.ts";
@@ -23,18 +22,6 @@ const postmaster = (node: string) => sh(node, "head -n 1 /srv/sql/data/postmaste
 const settle = () => sh("db-1", "crm_resource --wait --timeout 100");
 const apply = async (edit: (yaml: string) => string) =>
   expect(await applyEdited(edit)).toMatchObject({ state: "done" });
-
-/** The digest with which agent 0.2 would mark the deployed policy. */
-async function stockDigest(): Promise<string> {
-  const record = await sh("db-1", "tail -n +2 /var/lib/bulkhead/policy.json");
-  const { applied } = JSON.parse(record) as { applied: { payload: string } };
-  const bundle = Buffer.from(applied.payload, "base64").toString();
-  const { policy } = JSON.parse(bundle) as { policy: { mscs: MscsPolicy } };
-  return createHash("sha256")
-    .update(JSON.stringify(stockModel(policy.mscs)))
-    .digest("hex")
-    .slice(0, 16);
-}
 
 /** Writes the configuration as agents without CIB revisions would. */
 const backToRevision0 = (digest: string) => `cibadmin --query --scope configuration | sed -E '
@@ -63,7 +50,10 @@ describe.skipIf(!tiers.includes("back"))("a disk without quickMount", { timeout:
   it("gets Bulkhead's resource agent without a restart, once both agents support it", async () => {
     for (const node of nodes)
       await sh(node, "systemctl stop bulkhead-agent; attrd_updater -n bulkhead-supports -D");
-    await sh("db-1", backToRevision0(await stockDigest()));
+    await sh(
+      "db-1",
+      backToRevision0(stockDigest(await sh("db-1", "cat /var/lib/bulkhead/mscs/checked-policy"))),
+    );
     await settle();
     // Revision 0 restarts a failing fence device forever, so Pacemaker is never idle.
     const device = "$(command -v fence_bulkhead_lab)";
