@@ -1,5 +1,6 @@
 /** Today's agent opens what each release stored on a pair's nodes and on its witness. */
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type MscsPolicy, stockModel } from "@bulkhead/core/mscs";
@@ -56,6 +57,18 @@ function parsePolicy(offered: unknown): MscsPolicy {
   return policy.value.mscs;
 }
 
+/** Reads the records and state files with the resource agent's functions, and then the term on the disk, as after a reboot. */
+const readReplication = `
+  HA_RSCTMP=$root/run/resource-agents instance=sql.db PATH=$root:$PATH
+  for part in memory term stored-term record; do . ./$part.sh; done
+  term_file=$root$term_file
+  read_records
+  echo "$peer_role $peer_term $term $term_state"
+  set -- $published
+  standing=$1 token=$2
+  rm -r "$state" && mkdir "$state" && load_stored_term
+  echo "$term $term_state"`;
+
 describe.each(fixtureVersions())("the files of %s", (version) => {
   const nodes = nodesOf(version);
 
@@ -100,11 +113,27 @@ describe.each(fixtureVersions())("the files of %s", (version) => {
     expect(operations).toMatchObject([{ order: { verb: "move", to: "db-2" }, state: "done" }]);
   });
 
-  const agreed = nodes["db-1"].files["/run/resource-agents/bulkhead-sql.db.d/term"];
-  if (agreed !== undefined)
+  const [term] = nodes["db-1"].files["/run/resource-agents/bulkhead-sql.db.d/term"]?.split(" ") ?? [];
+  if (term !== undefined)
     it("have the witness's term that the primary agreed", () => {
-      const term = agreed.slice(0, agreed.indexOf(" "));
       const answer = openTermStore(clusterPaths(unpack(nodes["witness-1"], "witness")).terms, systemClock);
       expect(answer("data", { verb: "read", resource: "sql.db", term, node: "db-1" })).toBe(`open ${term}`);
+    });
+
+  const { records } = nodes["db-1"];
+  if (records !== undefined)
+    it.each([
+      { me: "db-1", peer: "db-2", peerRole: "standby" },
+      { me: "db-2", peer: "db-1", peerRole: "primary" },
+    ] as const)("have the replication records and the term of $me", ({ me, peer, peerRole }) => {
+      const root = mkdtempSync(join(work, "node-"));
+      unpackNode(nodes[me], root);
+      writeFileSync(join(root, "attrd_updater"), `#!/bin/sh\ncat <<'END'\n${records}END\n`, { mode: 0o755 });
+      const output = execFileSync("sh", ["-c", readReplication], {
+        cwd: join(import.meta.dirname, "../ocf/replicated"),
+        env: { ...process.env, root, me, peer },
+        encoding: "utf8",
+      });
+      expect(output).toBe(`${peerRole} ${term} ${term} agreed\n${term} stored\n`);
     });
 });

@@ -144,7 +144,9 @@ describe.each(fixtureVersions())("the backup of %s", (version) => {
   it("has an unbroken audit log", async () => {
     const places = { dataDir: join(rig.dataDir, "postgres"), secretsDir: join(rig.dataDir, "secrets") };
     const db = openDatabase(runningPostgres(places) ?? expect.fail("The database is not running."));
-    expect(await db.audit.verifyAll().finally(() => db.close())).toMatchObject({ ok: true });
+    const verdict = await db.audit.verifyAll();
+    await db.close();
+    expect(verdict).toMatchObject({ ok: true });
     const { data } = await rig.query("audit.list", { beforeSeq: head.seq + 1, limit: 1 });
     expect(data).toMatchObject([{ seq: head.seq, hash: head.hash }]);
   });

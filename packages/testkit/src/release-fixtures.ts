@@ -38,6 +38,8 @@ export interface StoredNode {
   files: Record<string, string>;
   /** On a pair's node, the output of `cibadmin --query`. */
   cib?: string;
+  /** Since 0.6.0, both nodes' replication records as `attrd_updater` prints them. */
+  records?: string;
 }
 
 export const fixtureVersions = (): string[] => readdirSync(fixturesDirectory).sort();
