@@ -2,7 +2,6 @@
 
 import { defineMessages, formatList, withPeriod } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
-import { fixBy } from "@bulkhead/core/problems";
 import type { LockHolder } from "../jobs/job-kind.ts";
 
 export const say = defineMessages({

@@ -21,7 +21,7 @@ it.each([
   ["only the replica is due", {}, due, { move: null, startedAt: { "db-2": 1 } }],
   ["the primary is silent", null, due, { result: "blocked" }],
   ["the replica is silent", due, null, { result: "blocked" }],
-])("plans a restart when %s", (_, first, second, expected) => {
+])("plans a restart when %s", (...[, first, second, expected]) => {
   const request = {
     id,
     primary: "db-1",
@@ -43,7 +43,7 @@ it.each<[string, Partial<StandbyRestart>, string | undefined, string | null]>([
   ["has failed to start", { instance: failed }, "harmed", null],
   ["is back with its previous settings", { server: reverted }, "harmed", "cause"],
   ["lacks settings that it lacked before", { server: reverted, wasOutdated: true }, undefined, null],
-])("judges a standby that %s", (_, change, result, awaits) => {
+])("judges a standby that %s", (...[, change, result, awaits]) => {
   const restart = { id, startedAt: 1, wasOutdated: false, isOnline: true, instance: undefined };
   const verdict = judgeStandbyRestart({ ...restart, server: server("db-2", null), ...change });
   expect([verdict.halt?.result, verdict.awaits]).toEqual([result, awaits]);
