@@ -46,7 +46,7 @@ describe.skipIf(!canRunOcf || !existsSync("/dev/loop-control"))("disk", () => {
   it.each([
     ["the plain case", "act start monitor; OCF_CHECK_LEVEL=10 act monitor; act stop", "0:1 0:1 0:1 0:0"],
     ["repeated actions", "act monitor stop start start", "7:0 0:0 0:1 *0:1"],
-    ["options", "OCF_RESKEY_options=ro,noatime act start; findmnt -no VFS-OPTIONS disk", "0:1 ro,noatime"],
+    ["options", "OCF_RESKEY_options=ro,noatime act start; findmnt -no VFS-OPTIONS -M disk", "0:1 ro,noatime"],
     ["a missing mount point", "rmdir disk; act start stop", "*0:1 0:0"],
     ["a link as mount point", "rmdir disk; ln -s other disk; act start monitor stop", "*0:1 0:1 0:0"],
     ["a missing device", 'act start; OCF_RESKEY_device="$PWD/gone" act stop', "0:1 0:0"],
