@@ -2,6 +2,7 @@
 
 import { errorText } from "@bulkhead/core/fleet";
 import type { DatabaseRequest, MscsPolicy } from "@bulkhead/core/mscs";
+import { publishFinding } from "@bulkhead/core/problems";
 import { resolveSecrets } from "@bulkhead/core/secrets";
 import { parseDatabaseRequest } from "@bulkhead/protocol";
 import { type AppliedPolicy, createSerialQueue, type DatabaseModule } from "@bulkhead/runtime";
@@ -63,9 +64,8 @@ export function createDatabaseModule(machine: Machine): DatabaseModule {
     const applied = findDatabase(pairOf(current.policy), request);
     const password = sent ?? null;
     const reader = readerOf(applied);
-    return {
-      findings: await checks.run(() => checkPlanned(machine, { planned, applied, password, reader })),
-    };
+    const findings = await checks.run(() => checkPlanned(machine, { planned, applied, password, reader }));
+    return { findings: findings.map(publishFinding) };
   }
 
   async function dispatch(
@@ -85,10 +85,13 @@ export function createDatabaseModule(machine: Machine): DatabaseModule {
       case "compare": {
         // The declared settings keep their references to secrets, as in a plan.
         const target = requireDatabase(machine.node, pairOf(applied.policy), request);
-        if (request.before === "cutover") return checkOwnCopy(machine, target, watch);
+        if (request.before === "cutover") {
+          const { findings, ...carried } = await checkOwnCopy(machine, target, watch);
+          return { findings: findings.map(publishFinding), ...carried };
+        }
         const follow = requireSource(targetOf(request));
         const findings = await checks.run(() => checkForCopying(machine, target, follow));
-        return { findings, settings: {}, clients: null };
+        return { findings: findings.map(publishFinding), settings: {}, clients: null };
       }
       case "restartReplica":
         return requests.restartReplica(targetOf(request)).then(() => ({}));

@@ -1,14 +1,8 @@
 /** Answers the planner: would this node's PostgreSQL work with a planned policy? It changes nothing. */
 
 import { errorText } from "@bulkhead/core/fleet";
-import {
-  type DatabaseFinding,
-  hasDeclarations,
-  notice,
-  type Source,
-  statusFindings,
-  trialFindings,
-} from "@bulkhead/core/mscs";
+import { hasDeclarations, type Source, statusFindings, trialFindings } from "@bulkhead/core/mscs";
+import { type Finding, warning } from "@bulkhead/core/problems";
 import { checkClients } from "./activity/clients.ts";
 import type { StatusReader } from "./activity/status.ts";
 import { tryOnScratchServer } from "./declared/scratch-server.ts";
@@ -25,9 +19,9 @@ export interface PlannedDatabase {
   reader: StatusReader;
 }
 
-export async function checkPlanned(machine: Machine, check: PlannedDatabase): Promise<DatabaseFinding[]> {
+export async function checkPlanned(machine: Machine, check: PlannedDatabase): Promise<Finding[]> {
   const skipped = (what: string) => (cause: unknown) => [
-    notice(
+    warning(
       `${what} not checked on ${machine.node}: ${errorText(cause).replace(/\.$/, "")}.`,
       "Fix that, and create the plan again.",
     ),
@@ -42,7 +36,7 @@ export async function checkPlanned(machine: Machine, check: PlannedDatabase): Pr
 async function installationFindings(
   machine: Machine,
   { planned, password }: PlannedDatabase,
-): Promise<DatabaseFinding[]> {
+): Promise<Finding[]> {
   const location = await locate(machine, planned);
   const trial = await tryOnScratchServer(machine, planned, location);
   const findings = trialFindings(machine.node, planned, trial);
@@ -57,7 +51,7 @@ export async function checkForCopying(
   machine: Machine,
   target: PairDatabase,
   source: Source,
-): Promise<DatabaseFinding[]> {
+): Promise<Finding[]> {
   const location = await locate(machine, target);
   const trial = await tryOnScratchServer(machine, target, location);
   if (trial.outcome !== "started") throw new Error(`A temporary server does not start: ${trial.cause}.`);
@@ -67,7 +61,7 @@ export async function checkForCopying(
 async function serverFindings(
   machine: Machine,
   { planned, applied, reader }: PlannedDatabase,
-): Promise<DatabaseFinding[]> {
+): Promise<Finding[]> {
   const layout = applied && (await machine.layoutOf(applied.resource, applied.id));
   if (!applied || !layout || !hasDeclarations(planned)) return [];
   const status = await reader.read(machine, { ...applied, settings: planned.settings });

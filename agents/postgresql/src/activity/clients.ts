@@ -4,11 +4,11 @@ import { parseCidr } from "@bulkhead/core/fleet";
 import {
   type Client,
   type ClientSession,
-  type DatabaseFinding,
   lockoutFindings,
   type RecentClients,
   recentClientsMax,
 } from "@bulkhead/core/mscs";
+import type { Finding } from "@bulkhead/core/problems";
 import type { PairDatabase } from "../server/database.ts";
 import type { Layout } from "../server/layout.ts";
 import { type Machine, ownAddresses } from "../server/machine.ts";
@@ -36,7 +36,7 @@ export async function checkClients(
   machine: Machine,
   { planned, applied, layout }: { planned: PairDatabase; applied: PairDatabase; layout: Layout },
   recent: RecentClients,
-): Promise<DatabaseFinding[]> {
+): Promise<Finding[]> {
   if (planned.clients.length === 0 || planned.clients.join("\n") === applied.clients.join("\n")) return [];
   const users = [...new Set(recent.sessions.map(({ user }) => user))];
   const { sessions, passwords } = await queryLocally<Logins>(machine.run, layout, loginsSql(users));

@@ -6,12 +6,12 @@ import {
   carryOverFindings,
   compareWithSource,
   copyFindings,
-  type DatabaseFinding,
   type Source,
   type SourceHost,
   sourceLoginFindings,
   trialFindings,
 } from "@bulkhead/core/mscs";
+import type { Finding } from "@bulkhead/core/problems";
 import { type ScratchTrial, tryOnScratchServer } from "../declared/scratch-server.ts";
 import type { PairDatabase } from "../server/database.ts";
 import type { Location } from "../server/layout.ts";
@@ -39,7 +39,7 @@ interface Primary {
   ask: AskSource;
 }
 
-export async function sourceFindings(machine: Machine, copy: PlannedCopy): Promise<DatabaseFinding[]> {
+export async function sourceFindings(machine: Machine, copy: PlannedCopy): Promise<Finding[]> {
   const { node } = machine;
   const { source, location } = copy;
   const ask = sourceAsker(machine, location.programs, source);
@@ -78,7 +78,7 @@ async function differences(
   machine: Machine,
   { target, source, location, trial }: PlannedCopy,
   { host, facts: { server }, ask }: Primary,
-): Promise<DatabaseFinding[]> {
+): Promise<Finding[]> {
   if (trial.outcome !== "started") return [];
   const { data, orders } = await readSourceData((dbname, sql) => ask({ host, dbname }, sql), { sorts: true });
   const hbaFile = `${dirname(location.config)}/pg_hba.conf`;

@@ -20,3 +20,18 @@ export interface Finding extends FindingText {
 
 export const error = (message: string, fix: string): Finding => ({ severity: "error", message, fix });
 export const warning = (message: string, fix: string): Finding => ({ severity: "warn", message, fix });
+
+/** A finding about a database, as the link and the API have it. */
+export interface PublishedFinding {
+  isError: boolean;
+  message: string;
+  fix: string;
+}
+
+export function publishFinding({ severity, message, fix }: Finding): PublishedFinding {
+  return { isError: severity === "error", message, fix };
+}
+
+export function readFinding({ isError, message, fix }: PublishedFinding): Finding {
+  return (isError ? error : warning)(message, fix);
+}

@@ -61,7 +61,7 @@ export type * from "./databases/messages.ts";
 export * from "./databases/move-in/compare.ts";
 export * from "./databases/move-in/copying.ts";
 export type * from "./databases/move-in/facts.ts";
-export { notice, sqlIdentifier } from "./databases/move-in/findings.ts";
+export { sqlIdentifier } from "./databases/move-in/findings.ts";
 export { collationsOf } from "./databases/move-in/sort-order.ts";
 export {
   mergedComparison,

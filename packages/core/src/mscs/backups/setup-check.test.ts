@@ -23,7 +23,7 @@ function findings({
     disk: index === 0 && !endpoint ? { bytes: 200 * gb, freeBytes: freeGb * gb } : null,
   }));
   return backupSetupFindings({ repository, machines, dataBytes: 10 * gb, hasTests })
-    .map(({ isError, message }) => `${isError ? "error" : "warning"}: ${message}`)
+    .map(({ severity, message }) => `${severity === "error" ? "error" : "warning"}: ${message}`)
     .join();
 }
 

@@ -1,4 +1,5 @@
 /** Judges the machines of a new repository, before a plan turns archiving on. */
+import type { Finding } from "../../fixes/finding.ts";
 import {
   createRefusal,
   defineMessages,
@@ -11,7 +12,7 @@ import {
   withPeriod,
 } from "../../fleet/index.ts";
 import { bytes } from "../../format/format.ts";
-import type { DatabaseAnswer, DatabaseFinding } from "../databases/messages.ts";
+import type { DatabaseAnswer } from "../databases/messages.ts";
 import { repositoryBytes, reserveOf, roomForCopy } from "./room.ts";
 import { firstVersionWith, hasFeature, versionTrouble } from "./versions.ts";
 
@@ -58,20 +59,21 @@ const say = defineMessages({
 export function backupSetupRefusals(setup: BackupSetup): Refusal[] {
   const { cluster, group, s3 } = setup.repository;
   const id = serviceId(cluster, group);
-  const refusal = (isError: boolean, text: RefusalText): Refusal => ({
+  const refusal = (severity: Finding["severity"], text: RefusalText): Refusal => ({
     ...createRefusal("B-backup", [["fleet", `mscs.${cluster}.groups.${group}.backup`]], text),
-    severity: isError ? "error" : "warn",
+    severity,
   });
   const unchecked = [
     ...setup.unanswered.map(({ node, why }) => say("unanswered", id, node, why)),
     ...(setup.isSizeKnown || s3 ? [] : [say("size-unknown", id)]),
   ];
   return [
-    ...backupSetupFindings(setup).map(({ isError, message: reason, fix }) => {
-      const message = isError ? `Bulkhead cannot back up ${id}` : `The backups of ${id} may run out of room`;
-      return refusal(isError, { message, reason, fix });
+    ...backupSetupFindings(setup).map(({ severity, message: reason, fix }) => {
+      const message =
+        severity === "error" ? `Bulkhead cannot back up ${id}` : `The backups of ${id} may run out of room`;
+      return refusal(severity, { message, reason, fix });
     }),
-    ...unchecked.map((text) => refusal(false, render(text))),
+    ...unchecked.map((text) => refusal("warn", render(text))),
   ];
 }
 
@@ -80,15 +82,15 @@ export function backupSetupFindings({
   machines,
   dataBytes,
   hasTests,
-}: Omit<BackupSetup, "unanswered" | "isSizeKnown">): DatabaseFinding[] {
-  const findings: DatabaseFinding[] = [];
+}: Omit<BackupSetup, "unanswered" | "isSizeKnown">): Finding[] {
+  const findings: Finding[] = [];
   const trouble = versionTrouble(machines);
-  if (trouble) findings.push({ isError: true, ...render(trouble) });
+  if (trouble) findings.push({ severity: "error", ...render(trouble) });
   const old = machines.flatMap(({ node, version }) =>
     version && !hasFeature(version, "certifiedAddresses") ? node : [],
   );
   if (old.length > 0 && /^[\d.]+(:\d+)?$/.test(repository.s3?.endpoint ?? ""))
-    findings.push({ isError: true, ...render(say("address-endpoint", old)) });
+    findings.push({ severity: "error", ...render(say("address-endpoint", old)) });
   const { disk, version } = machines.find(({ node }) => node === repository.machine.node) ?? {};
   if (!disk) return findings;
   const spare = hasTests ? roomForCopy(dataBytes, disk.bytes) : reserveOf(disk.bytes);
@@ -96,8 +98,8 @@ export function backupSetupFindings({
   // Some data compresses to almost nothing.
   const first = spare + dataBytes / 10;
   if (disk.freeBytes < first)
-    findings.push({ isError: true, ...render(say("no-room", repository, disk.freeBytes, first)) });
+    findings.push({ severity: "error", ...render(say("no-room", repository, disk.freeBytes, first)) });
   else if (disk.freeBytes < all)
-    findings.push({ isError: false, ...render(say("little-room", repository, disk.freeBytes, all)) });
+    findings.push({ severity: "warn", ...render(say("little-room", repository, disk.freeBytes, all)) });
   return findings;
 }

@@ -12,7 +12,7 @@ const planned = ["host all all 192.0.2.1/32 md5"];
 
 function errorsOf(recent: ClientSession[], connected: ClientSession[], applied: string[] = []): boolean[] {
   const known = { connected, recent, passwords: { app: "scram" } as const, own: [] };
-  return lockoutFindings({ planned, applied }, known).map(({ isError }) => isError);
+  return lockoutFindings({ planned, applied }, known).map(({ severity }) => severity === "error");
 }
 
 it("refuses to lock out a connected client, and warns about an earlier one", () => {

@@ -1,9 +1,9 @@
 /** Remembers who connects to a database, and finds the clients that planned lines of pg_hba.conf would lock out. */
+import { error, type Finding, warning } from "../../fixes/finding.ts";
 import { type Cidr, canonicalAddress, defineMessages, getOwn } from "../../fleet/index.ts";
 import { plural } from "../../format/format.ts";
 import { type Client, explainLockout, type Lockout, lockoutOf } from "./clients.ts";
-import type { DatabaseFinding } from "./messages.ts";
-import { findingsOf, notice, refusal } from "./move-in/findings.ts";
+import { findingsOf } from "./move-in/findings.ts";
 
 export type ClientSession = Omit<Client, "password"> & { address: string };
 
@@ -48,13 +48,13 @@ export interface KnownClients {
 const say = defineMessages({
   "locked-out": (lockout: Lockout, client: Client, isConnected: boolean) => {
     const { cause, fix } = explainLockout(lockout, client);
-    return (isConnected ? refusal : notice)(
+    return (isConnected ? error : warning)(
       `${client.user} ${isConnected ? "is" : "was recently"} connected to ${client.database} from ${client.address}, and could not log in again: ${cause}.`,
       fix,
     );
   },
   "more-locked-out": (count: number, isConnected: boolean) =>
-    (isConnected ? refusal : notice)(
+    (isConnected ? error : warning)(
       `${plural(count, "more client")} could not log in again.`,
       "Admit their networks too.",
     ),
@@ -64,7 +64,7 @@ const say = defineMessages({
 export function lockoutFindings(
   { planned, applied }: Record<"planned" | "applied", readonly string[]>,
   { connected, recent, passwords, own }: KnownClients,
-): DatabaseFinding[] {
+): Finding[] {
   const connectedKeys = new Set(connected.map(keyOf));
   const lockedOut = recent.toReversed().flatMap((session) => {
     const password = getOwn(passwords, session.user);

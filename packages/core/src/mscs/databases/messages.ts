@@ -59,7 +59,6 @@ const source = z.object({
 export type SourceFacts = z.infer<typeof source>;
 
 const finding = z.object({ isError: z.boolean(), message: sentence, fix: sentence });
-export type DatabaseFinding = z.infer<typeof finding>;
 
 /** The idle connections that keep state between transactions. */
 const sessionState = z.object({

@@ -15,7 +15,7 @@ const clients = ["host all all all md5", "hostssl all all all cert"];
 function judge(changes: Partial<TrialFacts>, declared = {}): string[] {
   const planned = { settings: {}, clients: [], ...declared };
   return trialFindings("db-1", planned, { outcome: "started", facts: { ...facts, ...changes } }).map(
-    ({ isError, message }) => `${isError ? "error" : "warning"}: ${message}`,
+    ({ severity, message }) => `${severity === "error" ? "error" : "warning"}: ${message}`,
   );
 }
 
@@ -36,7 +36,7 @@ it("refuses settings that fail, but only warns if they could not be tried", () =
   const findings = (["rejected", "untried"] as const).flatMap((outcome) =>
     trialFindings("db-1", { settings: {}, clients: [] }, { outcome, cause: "x" }),
   );
-  expect(findings.map(({ isError }) => isError)).toEqual([true, false]);
+  expect(findings.map(({ severity }) => severity === "error")).toEqual([true, false]);
 });
 
 it("warns if the current connections would not fit", () => {

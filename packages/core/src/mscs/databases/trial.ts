@@ -1,9 +1,10 @@
 /** Judges planned settings and clients, from their trial on a scratch server and from the status of the running one. */
+import { error, type Finding, warning } from "../../fixes/finding.ts";
 import { defineMessages, present } from "../../fleet/index.ts";
 import { bytes } from "../../format/format.ts";
 import type { DeclaredDatabase } from "./declared.ts";
-import type { DatabaseFinding, DatabaseStatus } from "./messages.ts";
-import { type Difference, findingsOf, notice, refusal } from "./move-in/findings.ts";
+import type { DatabaseStatus } from "./messages.ts";
+import { type Difference, findingsOf } from "./move-in/findings.ts";
 
 type Declarations = Pick<DeclaredDatabase, "settings" | "clients">;
 
@@ -34,46 +35,47 @@ const overMemory = (node: string, shared: number, total: number): [string, strin
 /** The controller merges equal findings of both nodes, so a message names its node only if the fix is there. */
 const say = defineMessages({
   "start-fails": (cause: string) =>
-    refusal(
+    error(
       `PostgreSQL would not run with these settings: ${cause}.`,
       "Correct the setting, or install what it needs on both nodes.",
     ),
   untried: (node: string, cause: string) =>
-    notice(
+    warning(
       `The settings were not tried on ${node}, because a temporary server cannot be created: ${cause}.`,
       "Check the load of that node, and that /tmp has 100 MB free.",
     ),
   "setting-rejected": (name: string) =>
-    refusal(`PostgreSQL rejects the name or the value of ${name}.`, correct),
-  "replication-needs": (need: string) => refusal(`Replication needs ${need}.`, correct),
-  "client-invalid": (line: string, error: string, hasSsl: boolean) =>
-    refusal(
-      `PostgreSQL cannot use the line "${line}": ${error}.`,
+    error(`PostgreSQL rejects the name or the value of ${name}.`, correct),
+  "replication-needs": (need: string) => error(`Replication needs ${need}.`, correct),
+  "client-invalid": (line: string, cause: string, hasSsl: boolean) =>
+    error(
+      `PostgreSQL cannot use the line "${line}": ${cause}.`,
       hasSsl ? correct : "Set ssl, ssl_cert_file and ssl_key_file, or write host instead of hostssl.",
     ),
   "no-client-ca": () =>
-    refusal("PostgreSQL has no CA to verify the certificates of clients with.", "Set ssl_ca_file."),
+    error("PostgreSQL has no CA to verify the certificates of clients with.", "Set ssl_ca_file."),
   "few-huge-pages": (node: string, shared: number, huge: number) =>
-    refusal(
+    error(
       `${takes(shared)}, but ${node} has ${bytes(huge)} of huge pages.`,
       "Raise vm.nr_hugepages, or set huge_pages to try.",
     ),
   "memory-exceeded": (node: string, shared: number, total: number) =>
-    refusal(...overMemory(node, shared, total)),
-  "memory-tight": (node: string, shared: number, total: number) => notice(...overMemory(node, shared, total)),
+    error(...overMemory(node, shared, total)),
+  "memory-tight": (node: string, shared: number, total: number) =>
+    warning(...overMemory(node, shared, total)),
   overridden: (node: string, { name, by, reset }: DatabaseStatus["overrides"][number]) =>
-    notice(
+    warning(
       `The declared ${name} is overridden on ${node} by ${by}.`,
       `In psql on ${by === "ALTER SYSTEM" ? node : "the primary"}, run: ${reset}`,
     ),
   "few-connections": (node: string, connections: number, limit: number) =>
-    notice(
+    warning(
       `${node} has ${connections} connections now, and max_connections would be ${limit}.`,
       "Raise it, or make the clients' pools smaller first.",
     ),
 });
 
-export function trialFindings(node: string, planned: Declarations, trial: Trial): DatabaseFinding[] {
+export function trialFindings(node: string, planned: Declarations, trial: Trial): Finding[] {
   if (trial.outcome !== "started")
     return findingsOf([
       trial.outcome === "rejected" ? say("start-fails", trial.cause) : say("untried", node, trial.cause),
@@ -100,8 +102,8 @@ function judgeSettings({ rejected, values }: TrialFacts): Difference[] {
 function judgeClients({ clients }: Declarations, { invalidClients, values }: TrialFacts): Difference[] {
   const lacksCa = values["ssl_ca_file"] === "" && clients.some((line) => /\scert\s*$/.test(line));
   return [
-    ...invalidClients.map(({ line, error }) =>
-      say("client-invalid", present(clients[line - 1], "the declared line"), error, values["ssl"] === "on"),
+    ...invalidClients.map(({ line, error: cause }) =>
+      say("client-invalid", present(clients[line - 1], "the declared line"), cause, values["ssl"] === "on"),
     ),
     ...(lacksCa ? [say("no-client-ca")] : []),
   ];
@@ -122,7 +124,7 @@ export function statusFindings(
   node: string,
   { settings }: Declarations,
   { overrides, connections }: Pick<DatabaseStatus, "overrides" | "connections">,
-): DatabaseFinding[] {
+): Finding[] {
   const limit = Number(settings["max_connections"]);
   return findingsOf([
     ...overrides.map((override) => say("overridden", node, override)),

@@ -1,4 +1,5 @@
 /** The requests that move a database in. Both nodes compare themselves with the source before a copy, and before a cutover. */
+
 import type { CutoverPlan } from "@bulkhead/api";
 import { type Refusal, render } from "@bulkhead/core/fleet";
 import {
@@ -17,6 +18,7 @@ import {
   refuseUnlessFollowing,
   refuseUnready,
 } from "@bulkhead/core/mscs";
+import { publishFinding } from "@bulkhead/core/problems";
 import { askDatabase } from "../../nodes/ask-database.ts";
 import { observe } from "../catalog.ts";
 import { type PostgresqlContext, situationOf } from "../context.ts";
@@ -109,8 +111,8 @@ export async function planCutover(
   if (unchecked && hasNoAnswer) return refused(unchecked);
   const { findings, settings, clients } = mergedComparison(answers);
   const { reason = "", fix = "" } = unchecked ? render(unchecked) : {};
-  const missing = unchecked ? [{ isError: true, message: reason, fix }] : [];
-  return { findings: [...findings, ...missing], settings, clients };
+  const missing = unchecked ? [{ severity: "error" as const, message: reason, fix }] : [];
+  return { findings: [...findings, ...missing].map(publishFinding), settings, clients };
 }
 
 /** Clients wait from the moment that the source stops, so this asks each node each question only once. */

@@ -1,4 +1,5 @@
 /** B-database: has both nodes' PostgreSQL check what a plan changes in a database's settings, clients and source. */
+
 import {
   createRefusal,
   groupBy,
@@ -16,6 +17,7 @@ import {
   type Source,
 } from "@bulkhead/core/mscs";
 import { type Plan, withoutEmptyGroups } from "@bulkhead/core/plan";
+import { type Finding, readFinding } from "@bulkhead/core/problems";
 import { secretMasker } from "@bulkhead/core/secrets";
 import { mscsPairs } from "../../../base/plan-clusters.ts";
 import { askDatabase } from "../../nodes/ask-database.ts";
@@ -54,23 +56,23 @@ async function checkChange(
     })),
   );
   const masked = password ? secretMasker([password]) : (text: string): string => text;
-  const refusal = (isError: boolean, text: RefusalText): Refusal => ({
+  const refusal = (severity: Finding["severity"], text: RefusalText): Refusal => ({
     ...createRefusal("B-database", databaseObjects(database), text),
-    severity: isError ? "error" : "warn",
+    severity,
   });
   const findings = answers.flatMap(({ node, answer }) =>
-    answer.ok ? answer.value.findings.map((finding) => ({ node, finding })) : [],
+    answer.ok ? answer.value.findings.map((finding) => ({ node, finding: readFinding(finding) })) : [],
   );
   // Both nodes usually find the same.
   const merged = [...groupBy(findings, ({ finding }) => JSON.stringify(finding)).values()].flatMap((same) =>
-    same.slice(0, 1).map(({ finding: { isError, message, fix } }) => {
+    same.slice(0, 1).map(({ finding: { severity, message, fix } }) => {
       const nodes = same.map(({ node }) => node);
       const text = { message: masked(message), fix: masked(fix) };
-      return refusal(isError, render(say("finding", database.id, nodes, text)));
+      return refusal(severity, render(say("finding", database.id, nodes, text)));
     }),
   );
   const unchecked = answers.flatMap(({ node, answer }) =>
-    answer.ok ? [] : refusal(false, render(say("unchecked", database.id, node, answer.message))),
+    answer.ok ? [] : refusal("warn", render(say("unchecked", database.id, node, answer.message))),
   );
   return [...merged, ...unchecked];
 }

@@ -1,6 +1,6 @@
 /** Makes the fake agents of the pair data act like the nodes of a replicated PostgreSQL. */
+
 import {
-  type DatabaseFinding,
   type DatabaseRequest,
   type DatabaseStatus,
   declaredDatabases,
@@ -15,6 +15,7 @@ import {
   sampleResourceView,
   sampleView,
 } from "@bulkhead/core/mscs/testing/sample";
+import type { PublishedFinding } from "@bulkhead/core/problems";
 import { type CommandResult, openSecrets } from "@bulkhead/protocol";
 import type { Command, FakeAgent } from "../../../testing/fake-agent.ts";
 
@@ -38,7 +39,7 @@ export class FakePair {
   isHeld = false;
   /** The number of moves that are refused before one is accepted. */
   refusedMoves = 0;
-  findings: DatabaseFinding[] = [];
+  findings: PublishedFinding[] = [];
   overrides: DatabaseStatus["overrides"] = [];
   /** For example "restart db-2" and "move db-2". */
   readonly events: string[] = [];

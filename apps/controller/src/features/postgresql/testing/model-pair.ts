@@ -1,14 +1,14 @@
 /** A pair with a replicated database and its backup machine, which answer like their agents and record what must never happen. */
-import type {
-  BackupReport,
-  BackupStatus,
-  ClusterView,
-  Comparison,
-  DatabaseRequest,
-  DatabaseTask,
-  InstanceView,
-  SourceFacts,
-  TaskState,
+import {
+  type BackupReport,
+  type BackupStatus,
+  type ClusterView,
+  type DatabaseAnswer,
+  type DatabaseRequest,
+  type DatabaseTask,
+  type InstanceView,
+  type SourceFacts,
+  type TaskState,
 } from "@bulkhead/core/mscs";
 import { sampleView } from "@bulkhead/core/mscs/testing/sample";
 import { replicatedGroup } from "@bulkhead/core/mscs/testing/sample-replicas";
@@ -79,7 +79,7 @@ export class ModelPair {
   isArchivingFailing = false;
   stanzas: { name: string; lastBackupAt: number }[] = [];
   /** Each node's comparison with the source. Null if it cannot compare. */
-  comparison: Comparison | null = { findings: [], settings: {}, clients: null };
+  comparison: DatabaseAnswer<"compare"> | null = { findings: [], settings: {}, clients: null };
   agentLevel = 2;
   readonly #hasSource: boolean;
 

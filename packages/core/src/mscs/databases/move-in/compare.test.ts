@@ -46,7 +46,7 @@ function compare({ server, data, installation, leaveBehind = [], settings = {}, 
   });
   return {
     ...carried,
-    errors: findings.flatMap(({ isError, message }) => (isError ? message : [])).join("\n"),
+    errors: findings.flatMap(({ severity, message }) => (severity === "error" ? message : [])).join("\n"),
   };
 }
 

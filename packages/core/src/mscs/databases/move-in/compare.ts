@@ -1,5 +1,5 @@
 /** Decides what would differ for the application after a cutover. Each difference is either carried over, or a finding. */
-import type { DatabaseFinding } from "../messages.ts";
+import type { Finding } from "../../../fixes/finding.ts";
 import { contentDifferences } from "./contents.ts";
 import type { Comparison, MoveIn, SourceData } from "./facts.ts";
 import { findingsOf } from "./findings.ts";
@@ -20,7 +20,7 @@ export function compareWithSource(setup: MoveIn): Comparison {
 }
 
 /** Without the role postgres, a node cannot read anything else from its copy. */
-export function adminFindings(data: Pick<SourceData, "admin">): DatabaseFinding[] {
+export function adminFindings(data: Pick<SourceData, "admin">): Finding[] {
   return findingsOf(adminDifferences(data));
 }
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
+import type { Finding } from "../../../fixes/finding.ts";
 import type { Source } from "../fields.ts";
-import type { DatabaseFinding } from "../messages.ts";
 import { type CopyAttempt, copyFindings, type SourceHost, sourceLoginFindings } from "./copying.ts";
 
 const source = { hosts: ["old"], port: 5432, user: "copier" } as Source;
@@ -21,9 +21,9 @@ const attempt: CopyAttempt = {
   freeBytes: 9,
 };
 
-const linesOf = (findings: DatabaseFinding[]): string =>
+const linesOf = (findings: Finding[]): string =>
   findings
-    .map(({ isError, message, fix }) => `${isError ? "error" : "warning"}: ${message} ${fix}`)
+    .map(({ severity, message, fix }) => `${severity === "error" ? "error" : "warning"}: ${message} ${fix}`)
     .join("\n");
 
 const [primary, standby, down] = [

@@ -1,10 +1,10 @@
 /** Decides whether a node could copy a source, before any data is set aside. */
+import { error, type Finding, warning } from "../../../fixes/finding.ts";
 import { defineMessages, formatList } from "../../../fleet/index.ts";
 import { bytes } from "../../../format/format.ts";
 import { type Source, sourceName } from "../fields.ts";
-import type { DatabaseFinding } from "../messages.ts";
 import type { SourceData, SourceServer } from "./facts.ts";
-import { findingsOf, notice, refusal, sqlIdentifier } from "./findings.ts";
+import { findingsOf, sqlIdentifier } from "./findings.ts";
 
 export interface SourceHost extends Pick<SourceData, "admin"> {
   major: number;
@@ -38,45 +38,45 @@ const raiseSenders = "Raise max_wal_senders on the source.";
 
 const say = defineMessages({
   "no-login": (node: string, login: Record<"host" | "user" | "error", string>, hasPrimary: boolean) =>
-    (hasPrimary ? notice : refusal)(
+    (hasPrimary ? warning : error)(
       `${node} cannot log in to ${login.host} as ${login.user}: ${login.error}.`,
       `Check the address, the password, that it has the database postgres, and that its pg_hba.conf admits ${node} to "all,replication".`,
     ),
   "no-primary": (source: string) =>
-    refusal(`There is no primary on ${source}.`, "List every server that can be the source's primary."),
+    error(`There is no primary on ${source}.`, "List every server that can be the source's primary."),
   "several-primaries": (hosts: string[]) =>
-    notice(`${formatList(hosts)} each take writes.`, "Check that they are addresses of the same server."),
+    warning(`${formatList(hosts)} each take writes.`, "Check that they are addresses of the same server."),
   "other-major": (node: string, theirs: number, own: number) =>
-    refusal(
+    error(
       `The source has PostgreSQL ${theirs}, but ${node} has ${own}.`,
       theirs < 13
         ? "Upgrade the source to version 13 or newer first."
         : `Install version ${theirs} on both nodes. If they then have several, set dataDir.`,
     ),
   "may-not-replicate": (user: string) =>
-    refusal(
+    error(
       `The source's user ${user} may not replicate.`,
       `On the source, run: ALTER ROLE ${sqlIdentifier(user)} REPLICATION`,
     ),
   "cannot-replicate": (node: string, user: string, { host, replicationError, facts }: CopyAttempt) =>
-    refusal(
+    error(
       `${node} cannot replicate from ${host}: ${replicationError}.`,
       facts.freeSenders > 0
         ? `In its pg_hba.conf, admit ${user} from both nodes to the database replication.`
         : raiseSenders,
     ),
   "few-senders": (free: number, max: number) =>
-    notice(
+    warning(
       `The source has ${free} of ${max} WAL senders free, and both nodes need ${sendersNeeded} to copy it at once.`,
       raiseSenders,
     ),
   tablespaces: (names: string[]) =>
-    refusal(
+    error(
       `The source has tablespaces, which cannot be copied: ${formatList(names)}.`,
       "Move their tables to the default tablespace, and drop them.",
     ),
   "no-room": (node: string, size: number, free: number) =>
-    refusal(
+    error(
       `The source has ${bytes(size)} of data, but ${node} has ${bytes(free)} free.`,
       "Enlarge its data disk.",
     ),
@@ -87,7 +87,7 @@ export function sourceLoginFindings(
   node: string,
   source: Source,
   answers: readonly SourceAnswer[],
-): DatabaseFinding[] {
+): Finding[] {
   const primaries = answers.flatMap(({ host, facts }) => (facts?.isPrimary ? host : []));
   const found = answers.flatMap((answer) =>
     answer.facts ? [] : say("no-login", node, { ...answer, user: source.user }, primaries.length > 0),
@@ -97,7 +97,7 @@ export function sourceLoginFindings(
   return findingsOf(found);
 }
 
-export function copyFindings(node: string, { user }: Source, attempt: CopyAttempt): DatabaseFinding[] {
+export function copyFindings(node: string, { user }: Source, attempt: CopyAttempt): Finding[] {
   const { facts, major, dataBytes, freeBytes } = attempt;
   const { freeSenders, maxSenders, tablespaces } = facts;
   return findingsOf(
@@ -113,11 +113,11 @@ export function copyFindings(node: string, { user }: Source, attempt: CopyAttemp
 }
 
 /** `trial` are the findings of a trial with the source's settings. A warning doesn't keep them from being carried over. */
-export function carryOverFindings(trial: readonly DatabaseFinding[]): DatabaseFinding[] {
+export function carryOverFindings(trial: readonly Finding[]): Finding[] {
   return trial
-    .filter(({ isError }) => isError)
+    .filter(({ severity }) => severity === "error")
     .map(({ message }) =>
-      refusal(
+      error(
         `The source's settings cannot be carried over. ${message}`,
         "Install what the setting needs on both nodes. If the application doesn't need it, follow the source with --leave-behind setting:NAME.",
       ),

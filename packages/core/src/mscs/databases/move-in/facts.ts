@@ -1,6 +1,6 @@
 /** The facts about a source and a node that decide whether the application would work the same on the pair. */
+import type { Finding } from "../../../fixes/finding.ts";
 import type { Source } from "../fields.ts";
-import type { DatabaseFinding } from "../messages.ts";
 
 export interface ServerSetting {
   /** In lowercase. */
@@ -128,5 +128,5 @@ export interface CarryOver {
 
 export interface Comparison extends CarryOver {
   /** The differences that no declaration removes. */
-  findings: DatabaseFinding[];
+  findings: Finding[];
 }

@@ -1,14 +1,11 @@
 /** The parts that the findings about a source share. */
+import type { Finding } from "../../../fixes/finding.ts";
 import { type Message, render, shellWord } from "../../../fleet/index.ts";
 import type { Source } from "../fields.ts";
-import type { DatabaseFinding } from "../messages.ts";
 
-export type Difference = Message<DatabaseFinding>;
+export type Difference = Message<Finding>;
 
-export const refusal = (message: string, fix: string): DatabaseFinding => ({ isError: true, message, fix });
-export const notice = (message: string, fix: string): DatabaseFinding => ({ isError: false, message, fix });
-
-export const findingsOf = (differences: readonly Difference[]): DatabaseFinding[] =>
+export const findingsOf = (differences: readonly Difference[]): Finding[] =>
   differences.map((difference) => render(difference));
 
 type Kind = "unlogged" | "slot" | "setting" | "role";

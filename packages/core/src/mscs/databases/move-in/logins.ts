@@ -1,22 +1,23 @@
 /** Decides whether Bulkhead and the source's clients could log in to the pair, and which lines of pg_hba.conf that takes. */
+import { error } from "../../../fixes/finding.ts";
 import { defineMessages, formatList, parseCidr } from "../../../fleet/index.ts";
 import { type Client, explainLockout, type Lockout, lockoutOf, readClientRule } from "../clients.ts";
 import type { MoveIn, SourceData, SourceSession } from "./facts.ts";
-import { type Difference, isLeftBehind, leaveBehindHint, refusal } from "./findings.ts";
+import { type Difference, isLeftBehind, leaveBehindHint } from "./findings.ts";
 
 const say = defineMessages({
   "no-admin": () =>
-    refusal(
+    error(
       "The source has no role postgres, as which Bulkhead manages the database.",
       "On the source, run: CREATE ROLE postgres SUPERUSER LOGIN;",
     ),
   "weak-admin": (isSuperuser: boolean) =>
-    refusal(
+    error(
       `The source's role postgres ${isSuperuser ? "cannot log in" : "is not a superuser"}, and Bulkhead manages the database as that role.`,
       "On the source, run: ALTER ROLE postgres SUPERUSER LOGIN;",
     ),
   "md5-passwords": (roles: string[], node: string) =>
-    refusal(
+    error(
       `The source stores the passwords of ${formatList(roles)} as MD5, which the method scram-sha-256 in pg_hba.conf on ${node} refuses.`,
       "Change that method to md5 on both nodes. It still uses SCRAM for all other passwords.",
     ),
@@ -26,13 +27,13 @@ const say = defineMessages({
     const place = isDeclared
       ? ""
       : " The pair declares no clients, so its pg_hba.conf on both nodes decides.";
-    return refusal(
+    return error(
       `${user} is connected to ${database} on the source${address === null ? "" : ` from ${address}`}, and could not log in to the pair: ${cause}.`,
       `${fix}${place} If it doesn't need the pair, ${leaveBehindHint("role", user)}.`,
     );
   },
   "no-tls": (users: string[], node: string) =>
-    refusal(
+    error(
       `The source's connections of ${formatList(users)} use TLS, which PostgreSQL on ${node} doesn't offer.`,
       `Declare ssl, ssl_cert_file and ssl_key_file. If no client requires TLS, ${leaveBehindHint("setting", "ssl")}.`,
     ),

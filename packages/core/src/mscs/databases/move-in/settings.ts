@@ -1,16 +1,10 @@
 /** Decides which of the source's settings the pair must declare. */
+import { error, warning } from "../../../fixes/finding.ts";
 import { defineMessages, formatList, getOwn } from "../../../fleet/index.ts";
 import { isSecretName } from "../../../secrets/index.ts";
 import { isReservedSetting, settingNamePattern } from "../setting-names.ts";
 import type { MoveIn, ServerSetting } from "./facts.ts";
-import {
-  type Difference,
-  isLeftBehind,
-  leaveBehindHint,
-  notice,
-  refusal,
-  sqlIdentifier,
-} from "./findings.ts";
+import { type Difference, isLeftBehind, leaveBehindHint, sqlIdentifier } from "./findings.ts";
 
 /**
  * They describe the old machine, its files, archive and standbys, or one session. Durability is the pair's own promise, and an admin
@@ -40,22 +34,22 @@ const monitoringGrant = (user: string): string => `GRANT "pg_monitor" TO ${sqlId
 
 const say = defineMessages({
   undeclarable: (name: string) =>
-    refusal(
+    error(
       `The source sets ${name}, which Bulkhead does not copy to the fleet file.`,
       `Store it with the data. On the source, run: ALTER ROLE ALL SET ${sqlIdentifier(name)} FROM CURRENT; If the application doesn't need it, ${leaveBehindHint("setting", name)}.`,
     ),
   "not-in-effect": (name: string, node: string) =>
-    refusal(
+    error(
       `The declared ${name} is not in effect on ${node}.`,
       "If bulkhead problems names an override, remove it. Otherwise restart the service.",
     ),
   "libraries-unknown": (prefixes: string[], user: string, node: string) =>
-    refusal(
+    error(
       `The source has loaded a library with the settings ${formatList(prefixes.map((prefix) => `${prefix}.*`))}, and ${node} has none of that name.`,
       `Install it on both nodes. To let Bulkhead read its name, run on the source: ${monitoringGrant(user)}`,
     ),
   "libraries-hidden": (user: string) =>
-    notice(
+    warning(
       `The source hides its preloaded libraries and its clients' addresses from ${user}, so only libraries with settings of their own are found.`,
       `On the source, run: ${monitoringGrant(user)}`,
     ),

@@ -1,19 +1,14 @@
 /** Decides whether the source's indexes on text are valid on a node. Only known and equal versions prove that. */
+import { error, type Finding, warning } from "../../../fixes/finding.ts";
 import { defineMessages } from "../../../fleet/index.ts";
 import type { Collation, MoveIn, SourceData } from "./facts.ts";
-import { type Difference, notice, refusal } from "./findings.ts";
+import { type Difference } from "./findings.ts";
 
 const say = defineMessages({
   "locale-missing": (locale: string, node: string) =>
-    refusal(
-      `The source uses the locale ${locale}, which ${node} lacks.`,
-      "Install that locale on both nodes.",
-    ),
+    error(`The source uses the locale ${locale}, which ${node} lacks.`, "Install that locale on both nodes."),
   "icu-missing": (node: string) =>
-    refusal(
-      `The source sorts text with ICU, which PostgreSQL on ${node} lacks.`,
-      "Install a build with ICU.",
-    ),
+    error(`The source sorts text with ICU, which PostgreSQL on ${node} lacks.`, "Install a build with ICU."),
   "other-version": (theirs: string, ours: string, setup: MoveIn) =>
     mismatch(`the source sorts with ${theirs}, and ${setup.installation.node} with ${ours}`, setup),
   "unknown-version": (locale: string, setup: MoveIn) =>
@@ -22,11 +17,11 @@ const say = defineMessages({
     mismatch(`the source and ${setup.installation.node} sort text differently in ${locale}`, setup),
 });
 
-function mismatch(cause: string, { source }: MoveIn): ReturnType<typeof refusal> {
+function mismatch(cause: string, { source }: MoveIn): Finding {
   const message = `Indexes on text could return wrong results: ${cause}.`;
   return source.willReindex
-    ? notice(message, "Run REINDEX in every database right after the cutover.")
-    : refusal(
+    ? warning(message, "Run REINDEX in every database right after the cutover.")
+    : error(
         message,
         "Use the source's operating system release, or set willReindex (--will-reindex) and run REINDEX after the cutover.",
       );

@@ -1,6 +1,7 @@
 /** Turns the nodes' comparisons with the source into the reason against a copy or a cutover. */
+import { type Finding, readFinding } from "../../../fixes/finding.ts";
 import { defineMessages, formatList, type Message, shellWord, withPeriod } from "../../../fleet/index.ts";
-import type { DatabaseFinding } from "../messages.ts";
+import type { DatabaseAnswer } from "../messages.ts";
 import { mergeComparisons } from "./compare.ts";
 import type { CarryOver, Comparison } from "./facts.ts";
 
@@ -9,14 +10,14 @@ export type Objection = Message<{ reason: string; fix: string }>;
 /** `comparison` is null if the node could not compare, and `error` then says why. */
 export interface NodeComparison {
   node: string;
-  comparison: Comparison | null;
+  comparison: DatabaseAnswer<"compare"> | null;
   error: string;
 }
 
 const findingsMax = 8;
 
 const say = defineMessages({
-  differences: (findings: DatabaseFinding[]) => {
+  differences: (findings: Finding[]) => {
     const shown = findings.slice(0, findingsMax);
     const rest =
       findings.length > shown.length ? ` There are ${findings.length - shown.length} more differences.` : "";
@@ -43,13 +44,14 @@ const say = defineMessages({
 });
 
 export function mergedComparison(answers: readonly NodeComparison[]): Comparison {
-  return mergeComparisons(answers.flatMap(({ comparison }) => comparison ?? []));
+  const comparisons = answers.flatMap(({ comparison }) => comparison ?? []);
+  return mergeComparisons(comparisons.map((one) => ({ ...one, findings: one.findings.map(readFinding) })));
 }
 
 /** Null if the nodes that could compare have found no difference. `id` is the service's. */
 export function refuseDifferences(id: string, answers: readonly NodeComparison[]): Objection | null {
   const { findings, settings, clients } = mergedComparison(answers);
-  const errors = findings.filter(({ isError }) => isError);
+  const errors = findings.filter(({ severity }) => severity === "error");
   if (errors.length > 0) return say("differences", errors);
   return clients !== null || Object.keys(settings).length > 0
     ? say("not-carried-over", id, { settings, clients })
