@@ -3,6 +3,7 @@
  * refusals, risks and rows of a validation. The doctor's report and a database's answers have published words of their own, and
  * `riskSeverityOf` and `publishFinding` translate to them.
  */
+import type { Message } from "../fleet/text/message.ts";
 import type { WrittenFix } from "./fix.ts";
 
 /**
@@ -13,6 +14,9 @@ export type Severity = "error" | "unknown" | "warn" | "note";
 export interface FindingText extends WrittenFix {
   message: string;
 }
+
+/** A finding whose severity follows from its place, such as the reason for a refusal. */
+export type FindingMessage = Message<FindingText>;
 
 export interface Finding extends FindingText {
   severity: Extract<Severity, "error" | "warn">;

@@ -66,7 +66,6 @@ export { collationsOf } from "./databases/move-in/sort-order.ts";
 export {
   mergedComparison,
   type NodeComparison,
-  type Objection,
   refuseDifferences,
   refuseUnchecked,
 } from "./databases/move-in/verdict.ts";

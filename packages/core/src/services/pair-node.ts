@@ -1,5 +1,5 @@
 /** Decides whether one node of a pair runs a group, or could take it over. */
-import type { FindingText } from "../fixes/finding.ts";
+import { type FindingMessage } from "../fixes/finding.ts";
 import { defineMessages, type Message, render } from "../fleet/index.ts";
 import { takeoverObstacle } from "../mscs/checks/catalog.ts";
 import type { GroupView, NodeView, ResourceView } from "../mscs/live/view.ts";
@@ -16,7 +16,7 @@ const say = defineMessages({
   changing: () => "is starting or stopping it",
   banned: () => "is banned from running it",
   "resource-failed": (resource: string) => `cannot run ${resource}`,
-  "not-ready": (why: Message<FindingText>) => `is not ready: ${render(why).message}`,
+  "not-ready": (why: FindingMessage) => `is not ready: ${render(why).message}`,
 });
 
 export const notReporting: [NodeHealth, Message] = ["silent", say("silent")];

@@ -1,15 +1,15 @@
 /** Why a node could not serve a group now: the state of its instances, and of its path to the gateways. */
 
-import type { FindingText } from "../../fixes/finding.ts";
+import { type FindingMessage } from "../../fixes/finding.ts";
 import { fixWith, type WrittenFix } from "../../fixes/fix.ts";
-import { defineMessages, type Message, outputText, withoutPeriod } from "../../fleet/index.ts";
+import { defineMessages, outputText, withoutPeriod } from "../../fleet/index.ts";
 import { instanceOn, isLagging, lagText, type ReportedFault, riskOf } from "../live/instances.ts";
 import { replicaFix } from "../live/replica-fix.ts";
 import type { GroupView, InstanceView, ResourceView } from "../live/view.ts";
 
 export interface TakeoverFinding {
   /** The message is a clause, such as "the replica of db on db-2 is catching up". The fix has no final period. */
-  text: Message<FindingText>;
+  text: FindingMessage;
   /** `passing`: it ends without an admin. `stuck`: it doesn't. `unclear`: it may be either. */
   outlook: "passing" | "unclear" | "stuck";
 }

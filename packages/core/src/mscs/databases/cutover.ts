@@ -1,13 +1,9 @@
 /** Decides whether a pair that follows a source may start to take writes, and on which node. */
+import type { FindingMessage } from "../../fixes/finding.ts";
 import { defineMessages, formatList } from "../../fleet/index.ts";
 import { utcSecond } from "../../format/format.ts";
 import type { SourceFacts } from "./messages.ts";
-import {
-  type NodeComparison,
-  type Objection,
-  refuseDifferences,
-  refuseUnchecked,
-} from "./move-in/verdict.ts";
+import { type NodeComparison, refuseDifferences, refuseUnchecked } from "./move-in/verdict.ts";
 
 export type Follower = SourceFacts & { node: string };
 
@@ -22,27 +18,27 @@ const lastCommit = ({ lastCommitAt }: Follower): string =>
 
 const say = defineMessages({
   "no-follower": () => ({
-    reason: "Neither node has a running copy of the source.",
+    message: "Neither node has a running copy of the source.",
     fix: "Wait until the copy is complete. bulkhead problems shows what keeps it from finishing.",
   }),
   "source-writable": (hosts: string[]) => ({
-    reason: `The source on ${formatList(hosts)} still takes writes.`,
+    message: `The source on ${formatList(hosts)} still takes writes.`,
     fix: "Once you are ready to move its clients, stop PostgreSQL there, and keep it from starting again.",
   }),
   "source-listening": (hosts: string[]) => ({
-    reason: `A server still answers on ${formatList(hosts)}, and could become the source's primary.`,
+    message: `A server still answers on ${formatList(hosts)}, and could become the source's primary.`,
     fix: `If nothing else needs that server, stop PostgreSQL there. ${lost}`,
   }),
   "source-silent": (hosts: string[], best: Follower) => ({
-    reason: `${formatList(hosts)} cannot be reached, so the source may still take writes.${best.hasShutdown ? ` ${best.node} has all its WAL up to a clean shutdown.` : ""}`,
+    message: `${formatList(hosts)} cannot be reached, so the source may still take writes.${best.hasShutdown ? ` ${best.node} has all its WAL up to a clean shutdown.` : ""}`,
     fix: `Restore the network. ${lost}`,
   }),
   "wal-missing": (best: Follower) => ({
-    reason: `${best.node} has not received a clean shutdown of the source, so it may lack commits.${lastCommit(best)}`,
+    message: `${best.node} has not received a clean shutdown of the source, so it may lack commits.${lastCommit(best)}`,
     fix: `Start the source. Once the pair has caught up, stop the source cleanly. ${lost}`,
   }),
   "node-missing": (nodes: string[]) => ({
-    reason: `${formatList(nodes)} is not following, so the database would have no replica. If an earlier cutover has promoted it, it may also have newer commits.`,
+    message: `${formatList(nodes)} is not following, so the database would have no replica. If an earlier cutover has promoted it, it may also have newer commits.`,
     fix: `Wait until both nodes follow the source. ${lost}`,
   }),
 });
@@ -51,7 +47,7 @@ const say = defineMessages({
 export function judgeCutover(
   followers: readonly Follower[],
   { nodes, isSourceLost }: { nodes: readonly string[]; isSourceLost: boolean },
-): { follower: Follower } | { objection: Objection } {
+): { follower: Follower } | { objection: FindingMessage } {
   const [best] = followers.toSorted(
     (a, b) => b.position - a.position || nodes.indexOf(a.node) - nodes.indexOf(b.node),
   );

@@ -1,11 +1,11 @@
 /** Decides why a backup, a restore, a new copy of the source or a cutover is not started. */
+import type { FindingMessage } from "../../fixes/finding.ts";
 import { fixBy, fixWith, showProblems } from "../../fixes/fix.ts";
 import { createRefusal, defineMessages, type Refusal, render } from "../../fleet/index.ts";
 import { utcSecond } from "../../format/format.ts";
 import { foreignFix } from "../backups/stanzas.ts";
 import { followersOf } from "../live/instances.ts";
 import { type Database, type LiveDatabase, ownDataNode } from "./database.ts";
-import type { Objection } from "./move-in/verdict.ts";
 
 export interface NamedJob {
   id: string;
@@ -31,105 +31,107 @@ const names = ({ pair, group }: Database): { cluster: string; group: string } =>
 
 export const databaseObjection = defineMessages({
   busy: (holder: NamedJob) => ({
-    reason: `It must wait for ${holder.label}.`,
+    message: `It must wait for ${holder.label}.`,
     ...fixBy("Wait for that job, or cancel it", { kind: "show", what: "job", name: holder.id }),
   }),
   "no-backups": (database: Database) => ({
-    reason: "Bulkhead does not take its backups.",
+    message: "Bulkhead does not take its backups.",
     ...fixWith`${{ kind: "database", verb: "setUp", ...names(database) }}.`,
   }),
   "no-source": () => ({
-    reason: "It follows no other server.",
+    message: "It follows no other server.",
     fix: "To move a database in, set follow on the resource in the fleet file.",
   }),
   unreachable: (node: string) => ({
-    reason: `${node} is not connected to the controller.`,
+    message: `${node} is not connected to the controller.`,
     fix: "Bring it back, or replace it.",
   }),
   "old-agent": (node: string) => ({
-    reason: `The agent on ${node} is too old.`,
+    message: `The agent on ${node} is too old.`,
     ...fixWith`${{ kind: "updateAgent", node }}.`,
   }),
   "no-report": () => ({
-    reason: "The pair has no quorum, or its nodes are not reporting.",
+    message: "The pair has no quorum, or its nodes are not reporting.",
     ...fixBy("Find the cause", showProblems),
   }),
   maintenance: (cluster: string) => ({
-    reason: "The pair is in maintenance mode.",
+    message: "The pair is in maintenance mode.",
     ...fixWith`${{ kind: "pair", verb: "maintenanceOff", cluster }} first.`,
   }),
   "node-not-up": (node: string, state: string) => ({
-    reason: `${node} is ${state}, and the job needs both nodes.`,
+    message: `${node} is ${state}, and the job needs both nodes.`,
     fix: state === "paused" ? "Resume it first." : "Bring it back first.",
   }),
-  "no-primary": () => ({ reason: "It has no running primary.", ...fixBy("Find the cause", showProblems) }),
+  "no-primary": () => ({ message: "It has no running primary.", ...fixBy("Find the cause", showProblems) }),
   following: () => ({
-    reason: "It still follows its source.",
+    message: "It still follows its source.",
     fix: "Cut over first, or use the source's own backups.",
   }),
   "is-primary": (node: string) => ({
-    reason: `It follows no source any more: ${node} is its primary.`,
+    message: `It follows no source any more: ${node} is its primary.`,
     fix: "Point its clients at it.",
   }),
   "has-own-data": (database: Database, node: string) => ({
-    reason: `It takes writes on ${node}, and a new copy would lack them.`,
+    message: `It takes writes on ${node}, and a new copy would lack them.`,
     ...fixWith`If you no longer need these writes, ${{ kind: "group", verb: "offline", ...names(database) }} first.`,
   }),
   "source-down": () => ({
-    reason: "The source has no reachable primary, so the current copy may be the only one.",
+    message: "The source has no reachable primary, so the current copy may be the only one.",
     fix: "Start the source, or cut over to the current copy.",
   }),
   future: (at: number) => ({
-    reason: `${utcSecond(at)} is in the future.`,
+    message: `${utcSecond(at)} is in the future.`,
     fix: "Name an earlier time, or none for the end of the archive.",
   }),
   unconfirmed: (id: string) => ({
-    reason: "A restore replaces its data, and was not confirmed.",
+    message: "A restore replaces its data, and was not confirmed.",
     fix: `Confirm it with the service's ID, ${id}.`,
   }),
   "not-planned": (message: string) => ({
-    reason: message,
+    message,
     fix: "Check the time, the repository and its key, and try again.",
   }),
   "no-room": (node: string, shortage: string) => ({
-    reason: `${node} could not copy the restored data. ${shortage}`,
+    message: `${node} could not copy the restored data. ${shortage}`,
     fix: "Both nodes keep their current data, so each needs room for a second copy.",
   }),
   "other-stanza": (id: string, stanza: string) => ({
-    reason: `The newest backups in its repository are in the stanza ${stanza}.`,
+    message: `The newest backups in its repository are in the stanza ${stanza}.`,
     fix: foreignFix(id, stanza),
   }),
   "kept-offline": (job: NamedJob) => ({
-    reason: `Its data is being replaced by ${job.label}, which brings it online afterward.`,
+    message: `Its data is being replaced by ${job.label}, which brings it online afterward.`,
     ...fixBy("Wait for that job", { kind: "show", what: "job", name: job.id }),
   }),
 });
 
 /** `what` completes "ID cannot be". */
-export function databaseJobRefusal(id: string, what: string, why: Objection): Refusal {
+export function databaseJobRefusal(id: string, what: string, why: FindingMessage): Refusal {
+  const { message: reason, ...fix } = render(why);
   return createRefusal("B-database-job", [["group", id]], {
     message: `${id} cannot be ${what}`,
-    ...render(why),
+    reason,
+    ...fix,
   });
 }
 
-function refuseOffline({ isOnline }: DatabaseSituation, nodes: readonly string[]): Objection | null {
+function refuseOffline({ isOnline }: DatabaseSituation, nodes: readonly string[]): FindingMessage | null {
   const offline = nodes.find((node) => !isOnline(node));
   return offline === undefined ? null : databaseObjection("unreachable", offline);
 }
 
-function refuseOutdated({ database, isOutdated }: DatabaseSituation): Objection | null {
+function refuseOutdated({ database, isOutdated }: DatabaseSituation): FindingMessage | null {
   const outdated = database.nodes.find(isOutdated);
   return outdated === undefined ? null : databaseObjection("old-agent", outdated);
 }
 
 /** A job that queued instead would act on a pair that has changed since the admin looked at it. */
-export function refuseLocked({ lockHolder }: DatabaseSituation): Objection | null {
+export function refuseLocked({ lockHolder }: DatabaseSituation): FindingMessage | null {
   return lockHolder && databaseObjection("busy", lockHolder);
 }
 
 /** Null if Pacemaker can run commands, and these nodes take part. The database itself may be in any state. */
-export function refuseUnready(situation: DatabaseSituation, nodes: readonly string[]): Objection | null {
+export function refuseUnready(situation: DatabaseSituation, nodes: readonly string[]): FindingMessage | null {
   const { database, live } = situation;
   if (!live) return refuseOffline(situation, nodes) ?? databaseObjection("no-report");
   if (live.view.isMaintenance) return databaseObjection("maintenance", database.pair.cluster);
@@ -140,7 +142,7 @@ export function refuseUnready(situation: DatabaseSituation, nodes: readonly stri
 }
 
 /** `otherJob` is backing up or replacing the same database. */
-export function refuseBackup(situation: DatabaseSituation, otherJob: NamedJob | null): Objection | null {
+export function refuseBackup(situation: DatabaseSituation, otherJob: NamedJob | null): FindingMessage | null {
   const { database, live } = situation;
   const machine = database.group.backup?.machine;
   if (!machine) return databaseObjection("no-backups", database);
@@ -155,7 +157,7 @@ export function refuseBackup(situation: DatabaseSituation, otherJob: NamedJob | 
 export function refuseRestore(
   situation: DatabaseSituation,
   { at, now, otherStanza }: { at: number | null; now: number; otherStanza: string | null },
-): Objection | null {
+): FindingMessage | null {
   const { database, live } = situation;
   if (!database.group.backup?.machine) return databaseObjection("no-backups", database);
   if (at !== null && at > now) return databaseObjection("future", at);
@@ -169,7 +171,7 @@ export function refuseRestore(
 export function refuseFollow(
   situation: DatabaseSituation,
   { isPlan }: { isPlan: boolean },
-): Objection | null {
+): FindingMessage | null {
   const { database, live } = situation;
   if (!database.resource.follow) return databaseObjection("no-source");
   const unready =
@@ -179,7 +181,7 @@ export function refuseFollow(
 }
 
 /** Null while the database has only a copy of its source. */
-export function refuseUnlessFollowing({ database, live }: DatabaseSituation): Objection | null {
+export function refuseUnlessFollowing({ database, live }: DatabaseSituation): FindingMessage | null {
   if (!database.resource.follow) return databaseObjection("no-source");
   const writer = ownDataNode(live);
   return writer === undefined ? null : databaseObjection("is-primary", writer);

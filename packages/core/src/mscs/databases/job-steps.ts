@@ -179,7 +179,7 @@ export function holdPromotion(
     return { state: "blocked", message: say("not-following", node) };
   const verdict = judgeCutover(followers, { nodes: [...new Set([node, ...database.nodes])], isSourceLost });
   if ("objection" in verdict)
-    return { state: isWritable ? "failed" : "blocked", message: verbatim(render(verdict.objection).reason) };
+    return { state: isWritable ? "failed" : "blocked", message: verbatim(render(verdict.objection).message) };
   const best = verdict.follower.node;
   return best === node ? null : { state: "failed", message: say("overtaken", node, best) };
 }

@@ -1,6 +1,6 @@
 /** PostgreSQL problems that leave the pair protected: retained WAL, and objects that a takeover leaves behind. */
-import type { FindingText } from "../../fixes/finding.ts";
-import { defineMessages, formatList, type Message, render } from "../../fleet/index.ts";
+import { type FindingMessage, type FindingText } from "../../fixes/finding.ts";
+import { defineMessages, formatList, render } from "../../fleet/index.ts";
 import type { MscsPolicy } from "../types.ts";
 import { labelOf, type NodeServer, type Reports, type Servers, serversOf } from "./postgres-servers.ts";
 import { isRaisedOnReplica, postgresSettings, settingOf } from "./postgres-settings.ts";
@@ -28,7 +28,7 @@ export interface Loss {
 interface Found extends Pick<PostgresProblem, "code"> {
   topic?: string;
   lostIn?: Loss["lostIn"] | undefined;
-  text: Message<FindingText>;
+  text: FindingMessage;
 }
 
 export type FoundLoss = Omit<Loss, "message"> & Pick<Found, "text">;

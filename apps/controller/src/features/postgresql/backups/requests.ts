@@ -1,14 +1,15 @@
 /** Answers an admin's requests about a database's backups. */
+
 import type { DatabaseBackupView } from "@bulkhead/api";
 import {
   backupNeed,
   type Database,
   defaultBackupDirectory,
   foreignFix,
-  type Objection,
   refuseBackup,
   repositoryIdOf,
 } from "@bulkhead/core/mscs";
+import type { FindingMessage } from "@bulkhead/core/problems";
 import { namedJob, type PostgresqlContext, situationOf } from "../context.ts";
 import { runningJobOn } from "../jobs/job-starter.ts";
 import { backupJob, isReplacement, type PlannedJob, stepOf } from "../jobs/stored-job.ts";
@@ -41,7 +42,7 @@ export function decideBackup(
   context: PostgresqlContext,
   database: Database,
   testOnly: boolean,
-): PlannedJob | Objection | { id: string } {
+): PlannedJob | FindingMessage | { id: string } {
   const running = runningJobOn(context, "backup", database);
   // The first backup starts automatically, usually just before the admin asks for it.
   const isSameWork =

@@ -1,8 +1,10 @@
 /** Starts database jobs one at a time, and audits each request. */
+
 import type { Actor } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
 import type { Refusal } from "@bulkhead/core/fleet";
-import { type Database, databaseJobRefusal, type Objection } from "@bulkhead/core/mscs";
+import { type Database, databaseJobRefusal } from "@bulkhead/core/mscs";
+import type { FindingMessage } from "@bulkhead/core/problems";
 import type { JobRow } from "@bulkhead/db";
 import { createSerialQueue } from "@bulkhead/runtime";
 import { eventBy } from "../../../base/audit-events.ts";
@@ -30,7 +32,7 @@ export type Started = { id: string } | { refusals: Refusal[] };
 
 export function refusalsOf(
   { database, verb }: Omit<JobRequest, "actor">,
-  why: Objection,
+  why: FindingMessage,
 ): { refusals: Refusal[] } {
   return { refusals: [databaseJobRefusal(database.id, requests[verb], why)] };
 }
@@ -52,7 +54,7 @@ export class JobStarter {
   }
 
   /** No other job starts between `decide` and the new job. `decide` can also name a running job that does the same work. */
-  start(request: JobRequest, decide: () => PlannedJob | Objection | { id: string }): Promise<Started> {
+  start(request: JobRequest, decide: () => PlannedJob | FindingMessage | { id: string }): Promise<Started> {
     return this.#starts.run(async () => {
       const planned = decide();
       if ("id" in planned) return planned;
@@ -75,7 +77,7 @@ export class JobStarter {
     });
   }
 
-  refuse(request: JobRequest, why: Objection): Promise<Started> {
+  refuse(request: JobRequest, why: FindingMessage): Promise<Started> {
     return refuse(this.#context.db, this.#event(request), refusalsOf(request, why).refusals);
   }
 

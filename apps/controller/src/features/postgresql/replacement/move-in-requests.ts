@@ -10,7 +10,6 @@ import {
   judgeComparedCutover,
   mergedComparison,
   type NodeComparison,
-  type Objection,
   refuseDifferences,
   refuseFollow,
   refuseLocked,
@@ -18,7 +17,7 @@ import {
   refuseUnlessFollowing,
   refuseUnready,
 } from "@bulkhead/core/mscs";
-import { publishFinding } from "@bulkhead/core/problems";
+import { type Finding, type FindingMessage, publishFinding } from "@bulkhead/core/problems";
 import { askDatabase } from "../../nodes/ask-database.ts";
 import { observe } from "../catalog.ts";
 import { type PostgresqlContext, situationOf } from "../context.ts";
@@ -61,7 +60,7 @@ function compare(
 }
 
 /** A plan's check is not enough: it may be old, and it only warns if it cannot run. */
-async function checkSource(context: PostgresqlContext, database: Database): Promise<Objection | null> {
+async function checkSource(context: PostgresqlContext, database: Database): Promise<FindingMessage | null> {
   const followers = await askFollowers(context, database);
   if (followers.length > 0 && !isSourceWritable(followers)) return databaseObjection("source-down");
   const answers = await compare(context, database, "copy");
@@ -82,7 +81,8 @@ export async function follow(
   request: JobRequest,
 ): Promise<Started> {
   const { database } = request;
-  const checkState = (): Objection | null => refuseFollow(situationOf(context, database), { isPlan: false });
+  const checkState = (): FindingMessage | null =>
+    refuseFollow(situationOf(context, database), { isPlan: false });
   const why = checkState() ?? (await checkSource(context, database));
   if (why) return await context.starter.refuse(request, why);
   return await context.starter.start(
@@ -101,7 +101,7 @@ export async function planCutover(
   context: PostgresqlContext,
   database: Database,
 ): Promise<CutoverPlan | { refusals: Refusal[] }> {
-  const refused = (why: Objection) => refusalsOf({ database, verb: "cutover" }, why);
+  const refused = (why: FindingMessage) => refusalsOf({ database, verb: "cutover" }, why);
   const notFollowing = refuseUnlessFollowing(situationOf(context, database));
   if (notFollowing) return refused(notFollowing);
   const answers = await compare(context, database, "cutover");
@@ -110,8 +110,7 @@ export async function planCutover(
   const hasNoAnswer = answers.every(({ comparison }) => comparison === null);
   if (unchecked && hasNoAnswer) return refused(unchecked);
   const { findings, settings, clients } = mergedComparison(answers);
-  const { reason = "", fix = "" } = unchecked ? render(unchecked) : {};
-  const missing = unchecked ? [{ severity: "error" as const, message: reason, fix }] : [];
+  const missing: Finding[] = unchecked ? [{ severity: "error", ...render(unchecked) }] : [];
   return { findings: [...findings, ...missing].map(publishFinding), settings, clients };
 }
 

@@ -1,4 +1,5 @@
 /** Answers an admin's requests to plan and to start a restore. */
+
 import assert from "node:assert/strict";
 import type { RestorePlan } from "@bulkhead/api";
 import type { Refusal } from "@bulkhead/core/fleet";
@@ -6,12 +7,12 @@ import { utcSecond } from "@bulkhead/core/format";
 import {
   type Database,
   databaseObjection,
-  type Objection,
   type RestoreRequest,
   refuseLocked,
   refuseRestore,
   restoreConsequences,
 } from "@bulkhead/core/mscs";
+import type { FindingMessage } from "@bulkhead/core/problems";
 import { askDatabase } from "../../nodes/ask-database.ts";
 import { observe } from "../catalog.ts";
 import { type PostgresqlContext, situationOf } from "../context.ts";
@@ -25,7 +26,7 @@ async function planRestore(
   context: PostgresqlContext,
   database: Database,
   request: RestoreRequest,
-): Promise<{ node: string; plan: RestorePlan } | Objection> {
+): Promise<{ node: string; plan: RestorePlan } | FindingMessage> {
   const { db, clock, backups } = context;
   const { id, nodes, target } = database;
   const { at } = request;

@@ -1,5 +1,6 @@
 /** Merges the findings of a cluster's hosts by kind, keeping each host's evidence. */
 
+import assert from "node:assert/strict";
 import type { ClusterFinding } from "@bulkhead/api";
 import { formatList, groupBy } from "@bulkhead/core/fleet";
 import { findingKey } from "@bulkhead/core/stored";
@@ -10,10 +11,7 @@ import type { HostReport } from "../../../base/reports/host-reports.ts";
 const textsMax = 3;
 const evidenceMax = 32;
 
-interface HostFinding {
-  finding: HostProblem;
-  node: string;
-}
+type ReportedProblem = HostProblem & { node: string };
 
 /** Sorted by severity, then oldest first. `split` is the split that the controller detected, if any. */
 export function clusterFindings(
@@ -22,9 +20,9 @@ export function clusterFindings(
   split: ClusterFinding | null,
 ): ClusterFinding[] {
   const reported = hosts.flatMap(({ host, fresh }) =>
-    (fresh?.findings ?? []).map((finding) => ({ finding, node: host.node })),
+    (fresh?.findings ?? []).map((finding) => ({ ...finding, node: host.node })),
   );
-  const byKind = groupBy(reported, ({ finding }) => findingKey(finding));
+  const byKind = groupBy(reported, findingKey);
   const joined = [...byKind.values()].map((reports) => joinedFinding(policy, reports));
   return withSplit(joined, split).toSorted((a, b) => rank(a) - rank(b) || a.since - b.since);
 }
@@ -33,27 +31,26 @@ function rank({ severity }: ClusterFinding): number {
   return severity === "error" ? 0 : 1;
 }
 
-function joinedFinding(policy: WlbsPolicy, reports: readonly HostFinding[]): ClusterFinding {
-  const findings = reports.map(({ finding }) => finding);
-  const [first] = findings;
-  if (!first) throw new Error("Cannot merge an empty list of findings");
-  const texts = [...new Set(findings.map(({ text }) => text))];
+function joinedFinding(policy: WlbsPolicy, reports: readonly ReportedProblem[]): ClusterFinding {
+  const [first] = reports;
+  assert(first, "A group has at least one report");
+  const texts = [...new Set(reports.map(({ text }) => text))];
   const evidence = evidenceOf(reports, texts.length);
   return {
     kind: first.kind,
-    severity: findings.some(({ severity }) => severity === "error") ? "error" : "warn",
+    severity: reports.some(({ severity }) => severity === "error") ? "error" : "warn",
     text: joinedText(policy, reports, texts),
-    cure: [...new Set(findings.map(({ cure }) => cure))].slice(0, textsMax).join(" "),
+    cure: [...new Set(reports.map(({ cure }) => cure))].slice(0, textsMax).join(" "),
     evidence,
-    since: Math.min(...findings.map(({ since }) => since)),
+    since: Math.min(...reports.map(({ since }) => since)),
     hosts: affectedHosts(policy, reports),
     ...(first.claim && { claim: first.claim }),
   };
 }
 
 /** Prefixes each line with the reporting host. If the hosts' messages differ, they are included too. */
-function evidenceOf(reports: readonly HostFinding[], textCount: number): string[] {
-  const lines = reports.flatMap(({ finding, node }) => {
+function evidenceOf(reports: readonly ReportedProblem[], textCount: number): string[] {
+  const lines = reports.flatMap(({ node, ...finding }) => {
     const message = textCount > 1 ? [finding.text] : [];
     const seen = finding.evidence.length > 0 ? finding.evidence : ["reports this problem"];
     return [...message, ...(message.length > 0 ? finding.evidence : seen)].map((line) => `${node}: ${line}`);
@@ -61,10 +58,14 @@ function evidenceOf(reports: readonly HostFinding[], textCount: number): string[
   return [...new Set(lines)].slice(0, evidenceMax);
 }
 
-function joinedText(policy: WlbsPolicy, reports: readonly HostFinding[], texts: readonly string[]): string {
+function joinedText(
+  policy: WlbsPolicy,
+  reports: readonly ReportedProblem[],
+  texts: readonly string[],
+): string {
   const [first = ""] = texts;
   if (texts.length === 1) return first;
-  if (reports[0]?.finding.kind === "cluster-mac-blocked") {
+  if (reports[0]?.kind === "cluster-mac-blocked") {
     const nodes = [...new Set(reports.map(({ node }) => node))];
     return `Frames to the cluster MAC ${policy.clusterMac} do not reach ${formatList(nodes)} from every host.`;
   }
@@ -83,8 +84,8 @@ function joinedSentences(texts: readonly string[]): string {
   return sentences.filter((sentence, index) => sentences.lastIndexOf(sentence) === index).join(" ");
 }
 
-function affectedHosts(policy: WlbsPolicy, reports: readonly HostFinding[]): string[] {
-  const affected = new Set(reports.flatMap(({ node, finding }) => [node, ...(finding.peers ?? [])]));
+function affectedHosts(policy: WlbsPolicy, reports: readonly ReportedProblem[]): string[] {
+  const affected = new Set(reports.flatMap(({ node, peers = [] }) => [node, ...peers]));
   return policy.hosts.map(({ node }) => node).filter((node) => affected.has(node));
 }
 

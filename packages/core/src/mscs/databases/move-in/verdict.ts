@@ -1,11 +1,9 @@
 /** Turns the nodes' comparisons with the source into the reason against a copy or a cutover. */
-import { type Finding, readFinding } from "../../../fixes/finding.ts";
-import { defineMessages, formatList, type Message, shellWord, withPeriod } from "../../../fleet/index.ts";
+import { type Finding, type FindingMessage, readFinding } from "../../../fixes/finding.ts";
+import { defineMessages, formatList, shellWord, withPeriod } from "../../../fleet/index.ts";
 import type { DatabaseAnswer } from "../messages.ts";
 import { mergeComparisons } from "./compare.ts";
 import type { CarryOver, Comparison } from "./facts.ts";
-
-export type Objection = Message<{ reason: string; fix: string }>;
 
 /** `comparison` is null if the node could not compare, and `error` then says why. */
 export interface NodeComparison {
@@ -22,7 +20,7 @@ const say = defineMessages({
     const rest =
       findings.length > shown.length ? ` There are ${findings.length - shown.length} more differences.` : "";
     return {
-      reason: `${shown.map(({ message }) => message).join(" ")}${rest}`,
+      message: `${shown.map(({ message }) => message).join(" ")}${rest}`,
       fix: [...new Set(shown.map(({ fix }) => fix))].join(" "),
     };
   },
@@ -33,12 +31,12 @@ const say = defineMessages({
       clients !== null && "It would refuse the passwords that the source stores as MD5.",
     ];
     return {
-      reason: reasons.filter(Boolean).join(" "),
+      message: reasons.filter(Boolean).join(" "),
       fix: `To carry that over, run: bulkhead database cutover ${shellWord(id)} --prepare`,
     };
   },
   unchecked: (node: string, error: string) => ({
-    reason: `${node} could not compare itself with the source. ${withPeriod(error)}`,
+    message: `${node} could not compare itself with the source. ${withPeriod(error)}`,
     fix: "Fix that, and try again while the source is running.",
   }),
 });
@@ -49,7 +47,7 @@ export function mergedComparison(answers: readonly NodeComparison[]): Comparison
 }
 
 /** Null if the nodes that could compare have found no difference. `id` is the service's. */
-export function refuseDifferences(id: string, answers: readonly NodeComparison[]): Objection | null {
+export function refuseDifferences(id: string, answers: readonly NodeComparison[]): FindingMessage | null {
   const { findings, settings, clients } = mergedComparison(answers);
   const errors = findings.filter(({ severity }) => severity === "error");
   if (errors.length > 0) return say("differences", errors);
@@ -59,7 +57,7 @@ export function refuseDifferences(id: string, answers: readonly NodeComparison[]
 }
 
 /** A check that has not run proves nothing. */
-export function refuseUnchecked(answers: readonly NodeComparison[]): Objection | null {
+export function refuseUnchecked(answers: readonly NodeComparison[]): FindingMessage | null {
   const failed = answers.find(({ comparison }) => comparison === null);
   return failed ? say("unchecked", failed.node, failed.error) : null;
 }
