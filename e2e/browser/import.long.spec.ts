@@ -32,7 +32,7 @@ test.beforeAll(async ({ browser }) => {
   for (const [name, address] of Object.entries(machines)) {
     const { token } = (await call("nodes.createToken", { name })).result.data.json;
     const addresses = [{ interface: "eth0", address, prefixLength: 24 }];
-    const agent = { agentVersion: "0.3.0", servicesSeen: [] };
+    const agent = { agentVersion: "0.6.0", servicesSeen: [] };
     const inventory = { machineId: name, hostname: name, kernel: "6", addresses, ...agent };
     const keys = {
       signingKey: text(generateKeyPairSync("ed25519")),

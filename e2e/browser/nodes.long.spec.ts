@@ -75,7 +75,7 @@ test("the enroll dialog shows the packages, and the machines as they arrive", as
     const inventory = {
       machineId: hostname,
       hostname,
-      agentVersion: "0.1.0",
+      agentVersion: "0.6.0",
       kernel: "6",
       addresses: [],
       servicesSeen: [],

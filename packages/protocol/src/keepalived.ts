@@ -20,7 +20,7 @@ export const keepalivedInspection = z.object({
   obstacle: sentence.nullable(),
   /** The machines that answered for the addresses in `ask`. */
   answers: rows(z.object({ vip: address, mac: name })),
-  /** The lines of its probes and hooks that work only under keepalived. Older agents omit it. */
+  /** The lines of its probes and hooks that work only under keepalived. */
   scriptWarnings: rows(sentence).exactOptional(),
 });
 export type KeepalivedInspection = z.infer<typeof keepalivedInspection>;

@@ -20,7 +20,6 @@ const patchReport: z.ZodType<PatchReport> = z.object({
   failure: sentence.nullable(),
   isUnchanged: z.boolean().exactOptional(),
   warnings: z.array(sentence).max(16).exactOptional(),
-  checksProcesses: z.boolean().exactOptional(),
   reboot: z.object({
     state: z.enum(["required", "none", "unknown"]),
     reason: sentence.nullable().exactOptional(),

@@ -143,7 +143,6 @@ async function status(options: PatchOptions, { id = "" }: Args): Promise<Command
     failure: result?.failure ?? null,
     isUnchanged: result?.isUnchanged ?? false,
     warnings: result?.warnings ?? [],
-    checksProcesses: true,
     reboot: isUnsure ? { state: "unknown", reason: "The running processes could not be checked." } : reboot,
     output: new UpdateFiles(options.paths.patches, id).output(),
   };

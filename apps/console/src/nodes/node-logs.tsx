@@ -38,7 +38,7 @@ export function NodeLogs({ node }: { node: NodeDetails }) {
 
 function LogViewer({ node: { name, units } }: { node: NodeDetails }) {
   const [wanted, setUnit] = useState(useSearchParams().get("unit"));
-  // An older agent cannot read PostgreSQL's log, so its node doesn't list it.
+  // A link can name the log of a database that this node no longer has.
   const isUnreadable = wanted !== null && wanted.startsWith("postgresql:") && !units.includes(wanted);
   const unit = isUnreadable ? null : wanted;
   const [search, setSearch] = useState("");

@@ -17,7 +17,6 @@ import { updateUnit } from "./request.ts";
 type ServiceNode = Service["nodes"][number];
 
 const withoutReboot = {
-  none: "No package asked for a reboot, but this agent cannot check for processes that run old code. Update the agent, or use --reboot always.",
   required: "A reboot is pending.",
   unknown: "Not rebooted, so old code may still be running.",
 };
@@ -76,7 +75,8 @@ export const say = defineMessages({
   "update-overdue": (node: string, ms: number) =>
     `The update on ${node} is still running after ${duration(ms)}. It was not stopped, because that can leave packages half installed. Inspect it there with systemctl status ${shellWord(updateUnit)}. If it is stuck, stop it with systemctl kill ${shellWord(updateUnit)}.`,
   "reboot-unneeded": () => "No reboot was needed.",
-  "old-code": ({ state, reason }: UpdateReport["reboot"]) => `${withoutReboot[state]} ${reason ?? ""}`.trim(),
+  "old-code": (state: keyof typeof withoutReboot, reason: UpdateReport["reboot"]["reason"]) =>
+    `${withoutReboot[state]} ${reason ?? ""}`.trim(),
   rebooting: () => "Rebooting.",
   rebooted: () => "Rebooted.",
   "not-rebooted": () => "Not rebooted.",

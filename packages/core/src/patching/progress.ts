@@ -49,8 +49,7 @@ export interface UpdateReport {
   isUnchanged?: boolean;
   /** Warnings about work that a successful update skipped. */
   warnings?: string[];
-  /** After an update, `reboot` also covers processes that run old code. Agent 0.3 doesn't look for them. */
-  checksProcesses?: boolean;
+  /** After an update, it also covers processes that run old code. */
   reboot: { state: "required" | "none" | "unknown"; reason?: string | null };
 }
 

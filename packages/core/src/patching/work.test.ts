@@ -14,8 +14,6 @@ it.each<[Partial<PatchSettings>, Partial<UpdateReport>, string, boolean]>([
   [{}, { reboot: old }, "Rebooted.", false],
   [{ reboot: "never" }, { reboot: old }, old.reason, true],
   [{ reboot: "never" }, { reboot: { state: "unknown" } }, "may still be running", true],
-  [{}, { reboot: none, checksProcesses: false }, "this agent cannot check", true],
-  [{ reboot: "always" }, { reboot: none, checksProcesses: false }, "Rebooted.", false],
   [{}, { warnings: ["apt kept back: a."] }, "apt kept back: a. Rebooted.", true],
 ])("with %j and the report %j says %j", (...[settings, reported, text, expected]) => {
   const model = Object.assign(new ModelFleet(), { reported });
@@ -26,14 +24,11 @@ it.each<[Partial<PatchSettings>, Partial<UpdateReport>, string, boolean]>([
   expect([state, message, isIncomplete]).toEqual(["done", expect.stringContaining(text), expected]);
 });
 
-it.each([true, false])(
-  "without an update, asks for a check only if the agent has one: %s",
-  (checksProcesses) => {
-    const model = Object.assign(new ModelFleet(), { reported: { checksProcesses } });
-    expect(model.run("web-1", { update: "none" }).message).toBe("Rebooted. web-1 is back in service.");
-    expect(model.actions.includes("patch.start web-1")).toBe(checksProcesses);
-  },
-);
+it("without an update, asks for a check", () => {
+  const model = new ModelFleet();
+  expect(model.run("web-1", { update: "none" }).message).toBe("Rebooted. web-1 is back in service.");
+  expect(model.actions).toContain("patch.start web-1");
+});
 
 it("halts and returns the machine if the package manager stayed locked", () => {
   const model = new ModelFleet();

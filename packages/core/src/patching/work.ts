@@ -15,10 +15,9 @@ export function update(turn: Turn, progress: Progress): Decision {
   const isOverdue = turn.isOverdue(progress, limitMs);
   if (report === null)
     return isOverdue ? turn.leave(progress, say("no-answer", name)) : waiting(say("awaiting-answer", name));
-  // Without an update, `patch.start` only checks the processes. Agent 0.3 would install packages instead.
+  // Without an update, `patch.start` only checks the processes.
   const isCheckOnly = settings.update === "none";
-  if (isCheckOnly && (settings.reboot === "always" || !report.checksProcesses))
-    return afterUpdate(turn, progress, report);
+  if (isCheckOnly && settings.reboot === "always") return afterUpdate(turn, progress, report);
   if (report.state === "absent" && !progress.isUnderway) return startUpdate(turn, progress);
   if (report.state === "done") return afterUpdate(turn, progress, report);
   if (report.state === "failed" && report.isUnchanged)
@@ -53,9 +52,12 @@ function afterUpdate(turn: Turn, before: Progress, report: UpdateReport): Decisi
   // If the node cannot tell, a reboot is the only way to be sure that the update is in effect.
   if (mode === "always" || (mode === "if-needed" && reboot.state !== "none"))
     return turn.enter(progress, "reboot", { notes, bootId });
-  if (reboot.state === "none" && report.checksProcesses)
+  if (reboot.state === "none")
     return turn.enter(progress, "recover", { notes: [...notes, say("reboot-unneeded")] });
-  return turn.enter(progress, "recover", { notes: [...notes, say("old-code", reboot)], isIncomplete: true });
+  return turn.enter(progress, "recover", {
+    notes: [...notes, say("old-code", reboot.state, reboot.reason)],
+    isIncomplete: true,
+  });
 }
 
 export function reboot(turn: Turn, progress: Progress): Decision {

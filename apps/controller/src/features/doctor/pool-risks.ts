@@ -20,7 +20,7 @@ export async function inspectPools(sources: Sources, place: Place): Promise<Risk
     const node = addresses.some((address) => used.has(address)) ? observe(sources, database)?.primary : null;
     if (!node) return [];
     const request = { ask: "sessionState", ...database.target } as const;
-    // Agents up to 0.5 refuse the request. The general note about transaction pooling then remains.
+    // Without an answer, the general note about transaction pooling remains.
     const answer = await askDatabase({ ...sources, hub }, { node, timeoutMs }, request);
     return answer.ok ? [{ ...answer.value, addresses }] : [];
   });

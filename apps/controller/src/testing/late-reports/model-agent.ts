@@ -171,7 +171,7 @@ export class ModelAgent {
       case "patch.status": {
         const reboot = { state: this.needsReboot ? "required" : "none" };
         const state = this.#updates.get(args["id"]) ?? "absent";
-        return ok({ bootId, state, failure: null, checksProcesses: true, reboot, output: "" });
+        return ok({ bootId, state, failure: null, reboot, output: "" });
       }
       case "patch.reboot":
         if (args["bootId"] === bootId)

@@ -198,7 +198,6 @@ export class ModelFleet {
           bootId: `${boots}`,
           state,
           failure,
-          checksProcesses: true,
           reboot: { state: this.pendingReboot },
           ...this.reported,
         }

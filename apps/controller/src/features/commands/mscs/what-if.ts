@@ -66,7 +66,7 @@ export async function whatIf(options: MscsServiceOptions, input: Input): Promise
   };
 }
 
-/** Asks the nodes again, since their reports may be a minute old. Released agents would answer with a whole inspection. */
+/** Asks the nodes again, since their reports may be a minute old. */
 async function currentReadiness(options: MscsServiceOptions, policy: MscsPolicy): Promise<NodeReadiness[]> {
   const args = { policy: JSON.stringify(policy), only: "readiness" };
   const responding = await respondingNodes(options, policy);
