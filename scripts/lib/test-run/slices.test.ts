@@ -1,9 +1,10 @@
-import { globSync, readFileSync } from "node:fs";
+import { existsSync, globSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { expect, it } from "vitest";
 import { root } from "../../bootstrap.mjs";
 import { filesWithLongVariants } from "./long-variants.ts";
 import { ciParts, quickParts } from "./parts.ts";
+import { codeOfSlices } from "./slice-schedule.ts";
 import { slices } from "./slices.ts";
 
 const parts = [...quickParts, ...ciParts, ...slices];
@@ -42,4 +43,10 @@ it("leaves the choice of a size to the test file, where the slices look for it",
   );
   // Its test reads the variable too.
   expect(helpers).toEqual(["agents/wlbs/src/testing/faults/high-load-scenario.ts"]);
+});
+
+it("knows the code of every slice, by paths that exist", () => {
+  expect(slices.filter(({ name }) => !codeOfSlices.some(([names]) => names.test(name)))).toEqual([]);
+  const paths = codeOfSlices.flatMap(([, each]) => each);
+  expect(paths.filter((place) => !existsSync(path.join(root, place)))).toEqual([]);
 });

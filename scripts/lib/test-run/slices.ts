@@ -152,6 +152,11 @@ const integrationSlices = [
     title: "200 restores in random histories",
     files: /\/restores\/histories\.lab\./,
   },
+  {
+    name: "backup-restores",
+    title: "Restores and their tests, with sabotage",
+    files: /^agents\/postgresql\/src\/(backups|restores)\//,
+  },
   { name: "long-packets", title: "Packets at full size", files: /^(agents\/wlbs|packages\/nft)\// },
   {
     name: "long-resource-agents",

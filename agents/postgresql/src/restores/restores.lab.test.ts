@@ -59,7 +59,7 @@ function useSite() {
   };
 }
 
-describe.skipIf(!canRunBackups)("a restore", { timeout: 400_000 }, () => {
+describe.skipIf(!canRunBackups)("a restore", { timeout: 400_000, tags: "long" }, () => {
   const { site, backUp, rows, insert, restore } = useSite();
   const shop = () => site.sql("\\connect shop\nSELECT count(*) FROM stock");
 

@@ -3,7 +3,7 @@ import { describe, it } from "vitest";
 import { runHistory } from "../testing/backup-histories/history.ts";
 import { canRunBackups } from "../testing/backup-site.ts";
 
-const seeds = Array.from({ length: process.env["BULKHEAD_LONG"] ? 40 : 2 }, (_, index) => index + 1);
+const seeds = Array.from({ length: 40 }, (_, index) => index + 1);
 
 describe.skipIf(!canRunBackups)("a history of backups", { timeout: 900_000 }, () => {
   it.concurrent.for(seeds)("with seed %i restores exactly what was committed", async (seed, { expect }) => {
