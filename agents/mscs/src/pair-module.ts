@@ -5,7 +5,7 @@
  */
 
 import { join } from "node:path";
-import { withPostgresPrograms } from "@bulkhead/agent-postgresql/pair";
+import { withPostgresPrograms } from "@bulkhead/agent-postgresql/programs";
 import { errorText } from "@bulkhead/core/fleet";
 import type { MscsPolicy, Readiness } from "@bulkhead/core/mscs";
 import { resolveSecrets } from "@bulkhead/core/secrets";

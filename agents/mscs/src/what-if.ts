@@ -3,7 +3,7 @@
  * read-only.
  */
 
-import { withPostgresPrograms } from "@bulkhead/agent-postgresql/pair";
+import { withPostgresPrograms } from "@bulkhead/agent-postgresql/programs";
 import type { MscsPolicy } from "@bulkhead/core/mscs";
 import { resolveSecrets } from "@bulkhead/core/secrets";
 import { type PacemakerRunner, simulate } from "@bulkhead/pacemaker";

@@ -97,7 +97,8 @@ describe("the bundle", () => {
   });
 
   it("leaves restores, tasks and the checks of plans out of a pair's module", () => {
-    const lazy = /^agents\/postgresql\/src\/(activity|declared|move-in|restores|tasks)\//;
+    const lazy =
+      /^agents\/postgresql\/src\/(activity|declared|move-in|restores|tasks)\/|\/(restore-choice|config-text|databases\/trial)\.ts$/;
     expect(sourcesOf("mscs.mjs").filter((source) => lazy.test(source))).toEqual([]);
     expect(sourcesOf("postgresql.mjs").some((source) => lazy.test(source))).toBe(true);
   });

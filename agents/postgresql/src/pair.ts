@@ -2,4 +2,3 @@
 export { readBackup } from "./backups/last-backup.ts";
 export { createPostgresWatch } from "./facts/watch.ts";
 export { awaitWrites } from "./server/await-writes.ts";
-export { withPostgresPrograms } from "./server/programs.ts";

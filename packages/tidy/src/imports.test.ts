@@ -104,6 +104,7 @@ const allowed: Record<string, readonly string[]> = {
   ],
   "agents/mscs": [
     "agent-postgresql/pair",
+    "agent-postgresql/programs",
     "core/fleet",
     "core/format",
     "core/probes",

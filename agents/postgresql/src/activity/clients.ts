@@ -1,13 +1,13 @@
 /** Reads who is connected to a database, and whether planned lines of pg_hba.conf would lock them out. */
 
 import { parseCidr } from "@bulkhead/core/fleet";
+import type { Client } from "@bulkhead/core/mscs";
 import {
-  type Client,
   type ClientSession,
   lockoutFindings,
   type RecentClients,
   recentClientsMax,
-} from "@bulkhead/core/mscs";
+} from "@bulkhead/core/mscs/database-agent";
 import type { Finding } from "@bulkhead/core/problems";
 import type { PairDatabase } from "../server/database.ts";
 import type { Layout } from "../server/layout.ts";

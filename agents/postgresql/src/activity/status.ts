@@ -1,10 +1,6 @@
 /** Reads the status of a database's server, and the state that its connections keep. Each takes one run of psql. */
-import {
-  type ClientSession,
-  type DatabaseAnswer,
-  type DatabaseStatus,
-  RecentClients,
-} from "@bulkhead/core/mscs";
+import type { DatabaseAnswer, DatabaseStatus } from "@bulkhead/core/mscs";
+import { type ClientSession, RecentClients } from "@bulkhead/core/mscs/database-agent";
 import { expectedDigest } from "../declared/files.ts";
 import { type PairDatabase, runningLayout } from "../server/database.ts";
 import { diskOf, type Machine } from "../server/machine.ts";

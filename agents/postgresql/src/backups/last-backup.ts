@@ -84,7 +84,7 @@ async function resultOf(reading: Promise<BackupReport>[]): Promise<CommandResult
   return {
     code: "ok",
     message: "",
-    data: { ...worst, text: escapeControls(worst.text.trim().split("\n")[0] ?? "").slice(0, 300) },
+    data: { ...worst, text: escapeControls(worst.text.trim().replace(/\n.*/s, "")).slice(0, 300) },
   };
 }
 
@@ -95,7 +95,7 @@ export async function fromCommand(run: Run, command: string[]): Promise<BackupRe
       "failed",
       `${command[0]} exited with ${code}: ${stderr.trim() || stdout.trim() || "no output"}`,
     );
-  const line = stdout.trim().split("\n").at(-1)?.trim() ?? "";
+  const line = stdout.trim().replace(/^.*\n/s, "").trim();
   if (line === "") return found("none", `${command[0]} printed no time`);
   const at = readBackupTime(line);
   // A time in the future would never become too old.

@@ -77,11 +77,11 @@ export async function readControl(
   data: string,
 ): Promise<(label: string) => string> {
   const lines = (await asOwner(run, [`${programs}/pg_controldata`, data])).split("\n");
-  return (label) =>
-    lines
-      .find((line) => line.startsWith(`${label}:`))
-      ?.slice(label.length + 1)
-      .trim() ?? "";
+  return (label) => {
+    const line = lines.find((one) => one.startsWith(`${label}:`));
+    if (line === undefined) throw new Error(`pg_controldata has not printed "${label}" for ${data}.`);
+    return line.slice(label.length + 1).trim();
+  };
 }
 
 /** For PGOPTIONS. A limit that is meant for the application's sessions would end a backup or a test. */

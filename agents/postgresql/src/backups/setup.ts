@@ -1,17 +1,17 @@
 /** Brings pgBackRest's files and units in line with the repositories in the machine's policy. */
 
-import { chown, mkdir, readFile, rm } from "node:fs/promises";
+import { mkdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
 import type { Repository } from "@bulkhead/core/fleet";
+import { archiveScript } from "@bulkhead/core/mscs";
 import {
-  archiveScript,
   backupTlsFiles,
   directoriesStoredOn,
   pgBackRestClients,
   pgBackRestConfig,
   type StanzaMember,
   stanzaNodesConfig,
-} from "@bulkhead/core/mscs";
+} from "@bulkhead/core/mscs/database-agent";
 import { resolveSecrets, secretsUsedBy } from "@bulkhead/core/secrets";
 import type { BundleSecrets } from "@bulkhead/protocol";
 import { readOrNull, unsandboxed, writeIfChanged } from "@bulkhead/runtime";

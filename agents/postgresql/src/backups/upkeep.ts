@@ -2,13 +2,8 @@
 
 import { stat } from "node:fs/promises";
 import { errorText } from "@bulkhead/core/fleet";
-import {
-  type BackupStatus,
-  directoriesStoredOn,
-  fullRepositories,
-  isSetupOutdated,
-  type SetupBasis,
-} from "@bulkhead/core/mscs";
+import { type BackupStatus, fullRepositories, isSetupOutdated, type SetupBasis } from "@bulkhead/core/mscs";
+import { directoriesStoredOn } from "@bulkhead/core/mscs/database-agent";
 import type { BundleSecrets } from "@bulkhead/protocol";
 import { createSerialQueue, readOrNull } from "@bulkhead/runtime";
 import { backupPlaceOf } from "./back-up.ts";

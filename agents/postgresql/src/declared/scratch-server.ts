@@ -1,6 +1,7 @@
 /** Starts an empty, temporary server with the planned settings and clients, to see whether PostgreSQL accepts them. */
 import { readFile } from "node:fs/promises";
-import { configValue, hbaLines, settingLines, type Trial, type TrialFacts } from "@bulkhead/core/mscs";
+import { configValue, hbaLines, settingLines } from "@bulkhead/core/mscs";
+import type { Trial, TrialFacts } from "@bulkhead/core/mscs/database-agent";
 import { unsandboxed } from "@bulkhead/runtime";
 import { asPostgres } from "../server/access.ts";
 import type { PairDatabase } from "../server/database.ts";

@@ -1,16 +1,15 @@
 /** Checks that this node could copy a source and serve its application, before any data is set aside. */
 
 import { dirname } from "node:path";
+import { compareWithSource, type Source } from "@bulkhead/core/mscs";
 import {
   type CopyAttempt,
   carryOverFindings,
-  compareWithSource,
   copyFindings,
-  type Source,
   type SourceHost,
   sourceLoginFindings,
   trialFindings,
-} from "@bulkhead/core/mscs";
+} from "@bulkhead/core/mscs/database-agent";
 import type { Finding } from "@bulkhead/core/problems";
 import { type ScratchTrial, tryOnScratchServer } from "../declared/scratch-server.ts";
 import type { PairDatabase } from "../server/database.ts";

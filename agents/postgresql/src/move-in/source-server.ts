@@ -1,13 +1,7 @@
 /** Reads what only the running source knows, from each of its servers. */
 
-import {
-  type Source,
-  type SourceAnswer,
-  type SourceHost,
-  type SourceServer,
-  type SourceSession,
-  sqlIdentifier,
-} from "@bulkhead/core/mscs";
+import type { Source, SourceServer, SourceSession } from "@bulkhead/core/mscs";
+import { type SourceAnswer, type SourceHost, sqlIdentifier } from "@bulkhead/core/mscs/database-agent";
 import type { Execution } from "@bulkhead/runtime";
 import { sourceConnection } from "../declared/files.ts";
 import { type Machine, runnerFor } from "../server/machine.ts";

@@ -2,7 +2,7 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
-import type { SourceHost } from "@bulkhead/core/mscs";
+import type { SourceHost } from "@bulkhead/core/mscs/database-agent";
 import { reportedAttribute, withFleetNames } from "@bulkhead/pacemaker";
 import { createSerialQueue, readTextOrEmpty, writeIfChanged } from "@bulkhead/runtime";
 import { type PairDatabase, runningLayout } from "../server/database.ts";

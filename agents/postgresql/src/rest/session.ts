@@ -1,4 +1,5 @@
 /** One psql that stays logged in to the local server while it is in use. The agent's own process cannot log in as postgres. */
+import { present } from "@bulkhead/core/fleet";
 import { type Clock, type Dialog, startDialog } from "@bulkhead/runtime";
 import { becomePostgres } from "../server/access.ts";
 import { type LocalServer, psqlCommand } from "../server/psql.ts";
@@ -32,7 +33,7 @@ export class Session {
     psql.stdout.setEncoding("utf8").on("data", (text: string) => {
       if (this.#psql !== psql) return;
       const lines = (partial + text).split("\n");
-      partial = lines.pop() ?? "";
+      partial = present(lines.pop(), "the part after the last line break");
       for (const line of lines) this.#waiting.shift()?.(line);
       this.#restartTimeout();
     });

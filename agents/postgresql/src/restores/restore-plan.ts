@@ -3,16 +3,15 @@ import assert from "node:assert/strict";
 import { readdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { type Repository as Place, render } from "@bulkhead/core/fleet";
+import type { DatabaseAnswer, StoredBackup } from "@bulkhead/core/mscs";
 import {
   chooseRestore,
-  type DatabaseAnswer,
   expectedBytes,
   findEnd,
   pgBackRestOptionsFor,
   type RestoreChoice,
   type RestoreRequest,
-  type StoredBackup,
-} from "@bulkhead/core/mscs";
+} from "@bulkhead/core/mscs/database-agent";
 import type { BackupContext } from "../backups/context.ts";
 import { writeMark } from "../backups/mark.ts";
 import { askPgBackRest, exists, readControl, type Stanza } from "../backups/programs.ts";

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { errorText, render } from "@bulkhead/core/fleet";
-import { backupToTest, type Mark, type StoredBackup } from "@bulkhead/core/mscs";
+import type { Mark, StoredBackup } from "@bulkhead/core/mscs";
+import { backupToTest } from "@bulkhead/core/mscs/database-agent";
 import { asOwner, emptyDirectory, type Progress, type Stanza } from "../backups/programs.ts";
 import { readStanza } from "../backups/repository.ts";
 import { checkRoom, whileRoom } from "../backups/room.ts";

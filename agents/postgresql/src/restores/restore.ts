@@ -15,23 +15,25 @@
 import { dirname, join } from "node:path";
 import { errorText, formatList, render } from "@bulkhead/core/fleet";
 import {
-  findEnd,
   historyName,
   historyWithin,
-  judgeStagedCopy,
   lsnOf,
   positionOf,
+  type StoredBackup,
+  shutdownNote,
+  type TaskState,
+  timelineOf,
+} from "@bulkhead/core/mscs";
+import {
+  findEnd,
+  judgeStagedCopy,
   type RecoveryTarget,
   type RestoreChoice,
   type RestoreEnd,
   type RestoreRequest,
   type StagedCopy,
-  type StoredBackup,
-  shutdownNote,
-  type TaskState,
   targetOf,
-  timelineOf,
-} from "@bulkhead/core/mscs";
+} from "@bulkhead/core/mscs/database-agent";
 import {
   asOwner,
   exists,

@@ -1,7 +1,7 @@
 /** Creates an application's user and database, or the user with which another pair follows this one. */
 
 import { createHmac, hash, pbkdf2Sync, randomBytes } from "node:crypto";
-import { sqlIdentifier } from "@bulkhead/core/mscs";
+import { sqlIdentifier } from "@bulkhead/core/mscs/database-agent";
 import type { Execution } from "@bulkhead/runtime";
 import { type PairDatabase, runningLayout } from "./database.ts";
 import type { Machine } from "./machine.ts";

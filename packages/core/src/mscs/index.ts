@@ -9,21 +9,19 @@ export * from "./adoption/kept-meta.ts";
 export * from "./adoption/names.ts";
 export type * from "./adoption/report.ts";
 export * from "./backups/archive.ts";
-export * from "./backups/config-text.ts";
 export { scheduleOf } from "./backups/fields.ts";
 export * from "./backups/managed.ts";
 export type * from "./backups/messages.ts";
 export * from "./backups/record.ts";
 export type * from "./backups/report.ts";
 export * from "./backups/restorable.ts";
-export * from "./backups/restore-choice.ts";
+export type { RestoreRequest } from "./backups/restore-choice.ts";
 export * from "./backups/restore-consequences.ts";
 export * from "./backups/room.ts";
 export * from "./backups/setup-check.ts";
 export * from "./backups/stanzas.ts";
 export * from "./backups/state.ts";
 export * from "./backups/timelines.ts";
-export * from "./backups/verification.ts";
 export * from "./backups/versions.ts";
 export * from "./backups/wal.ts";
 export * from "./backups/wal-segment.ts";
@@ -56,12 +54,9 @@ export {
 } from "./databases/fields.ts";
 export * from "./databases/job-refusals.ts";
 export * from "./databases/job-steps.ts";
-export * from "./databases/lockouts.ts";
 export type * from "./databases/messages.ts";
 export * from "./databases/move-in/compare.ts";
-export * from "./databases/move-in/copying.ts";
 export type * from "./databases/move-in/facts.ts";
-export { sqlIdentifier } from "./databases/move-in/findings.ts";
 export { collationsOf } from "./databases/move-in/sort-order.ts";
 export {
   mergedComparison,
@@ -72,7 +67,6 @@ export {
 export * from "./databases/readings.ts";
 export * from "./databases/restart.ts";
 export { restartNeed } from "./databases/setting-names.ts";
-export * from "./databases/trial.ts";
 export * from "./fencing/attempts.ts";
 export * from "./fencing/devices.ts";
 export * from "./fencing/fields.ts";

@@ -2,7 +2,7 @@
  * Collects the facts about this machine that a pair's validation needs (`mscs.inspect`). Core evaluates them.
  */
 
-import { withPostgresPrograms } from "@bulkhead/agent-postgresql/pair";
+import { withPostgresPrograms } from "@bulkhead/agent-postgresql/programs";
 import {
   compileCib,
   type MscsPolicy,

@@ -1,6 +1,6 @@
 /** Each missing prerequisite is reported with its fix. */
 
-import { withPostgresPrograms } from "@bulkhead/agent-postgresql/pair";
+import { withPostgresPrograms } from "@bulkhead/agent-postgresql/programs";
 import { distributionOf } from "@bulkhead/core/fleet";
 import { sampleCommon, sampleGroup, samplePair } from "@bulkhead/core/mscs/testing/sample";
 import { missingPrograms } from "@bulkhead/runtime";

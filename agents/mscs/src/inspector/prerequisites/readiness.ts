@@ -1,6 +1,6 @@
 /** Checks whether this node can start the groups of a policy and fence its peer. Read-only. */
 
-import { withPostgresPrograms } from "@bulkhead/agent-postgresql/pair";
+import { withPostgresPrograms } from "@bulkhead/agent-postgresql/programs";
 import { forAllDistributions, installCommand } from "@bulkhead/core/fleet";
 import {
   fenceDevicesOf,

@@ -23,19 +23,16 @@ it.each([
 const [whole, removed] = [true, false].map((hasFiles) => [{ oid: "5", name: "shop", hasFiles }]);
 
 it.each([
-  ["0/10", 1, [], "wrong-end"],
-  ["0/11", 1, [], 0],
-  ["0/20", 1, whole, 1],
-  ["0/21", 1, [], "wrong-end"],
-  ["0/20", 1, removed, "files-removed"],
-  ["0/20", null, removed, 0],
-])(
-  "judges a copy that has replayed to %s for the time %s, case %#",
-  (replayed, at, dropping = [], expected) => {
-    const verdict = judgeStagedCopy(
-      { replayed, dropping },
-      { at, target: { position: 0x10 }, end: { limit: 0x20 } },
-    );
-    expect("revived" in verdict ? verdict.revived.length : verdict.refusal.code).toBe(expected);
-  },
-);
+  { replayed: "0/10", at: 1, expected: "wrong-end" },
+  { replayed: "0/11", at: 1, expected: 0 },
+  { replayed: "0/20", at: 1, dropping: whole, expected: 1 },
+  { replayed: "0/21", at: 1, expected: "wrong-end" },
+  { replayed: "0/20", at: 1, dropping: removed, expected: "files-removed" },
+  { replayed: "0/20", at: null, dropping: removed, expected: 0 },
+])("judges the staged copy %j", ({ replayed, at, dropping = [], expected }) => {
+  const verdict = judgeStagedCopy(
+    { replayed, dropping },
+    { at, target: { position: 0x10 }, end: { limit: 0x20 } },
+  );
+  expect("revived" in verdict ? verdict.revived.length : verdict.refusal.code).toBe(expected);
+});
