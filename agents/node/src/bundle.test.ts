@@ -112,6 +112,11 @@ describe("the bundle", () => {
       for (const { path } of imports) expect(path.endsWith(".mjs") || isBuiltin(path), path).toBe(true);
   });
 
+  it("doesn't load node:assert, which takes 2 MB of memory", () => {
+    const paths = Object.values(outputs).flatMap(({ imports }) => imports.map(({ path }) => path));
+    expect(paths.filter((path) => /^(node:)?assert/.test(path))).toEqual([]);
+  });
+
   it("is reproducible, and the manifest has its digest", { tags: "long" }, async () => {
     const digests = [];
     for (const out of ["one", "two"]) {

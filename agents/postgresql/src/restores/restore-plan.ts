@@ -1,8 +1,7 @@
 /** Decides whether and from which backup a node can restore a time, and what that restore would have. It changes no data. */
-import assert from "node:assert/strict";
 import { readdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { type Repository as Place, render } from "@bulkhead/core/fleet";
+import { assert, type Repository as Place, render } from "@bulkhead/core/fleet";
 import type { DatabaseAnswer, StoredBackup } from "@bulkhead/core/mscs";
 import {
   chooseRestore,
@@ -34,7 +33,7 @@ export async function choose(
   const choice = await repository.read(chooseRestore(archives, request));
   if (!("objection" in choice)) return choice;
   const newest = archives.at(-1);
-  assert(newest, "A repository without an archive of this version is rejected.");
+  assert(newest, "the repository has an archive of this version");
   if (choice.isAfterEnd && (await archiveMore?.(newest.systemId))) return choose(repository, request);
   throw new Error(render(choice.objection));
 }

@@ -9,8 +9,7 @@
  * has written stay on the machine, so both formats are stored data.
  */
 
-import assert from "node:assert/strict";
-import { errorText, escapeControls } from "@bulkhead/core/fleet";
+import { assert, errorText, escapeControls, present } from "@bulkhead/core/fleet";
 import type { TaskState } from "@bulkhead/core/mscs";
 import { execute } from "@bulkhead/runtime";
 import { backUp, type ScheduledBackup } from "../backups/back-up.ts";
@@ -27,14 +26,14 @@ async function perform(record: TaskRecord, report: Progress): Promise<TaskResult
   const stanza = { run: execute, paths, stanza: record.stanza };
   if (task.kind === "install-server") return installServer(execute, task.major);
   if (task.kind === "back-up") {
-    assert(backup, "The record of a backup has its repository.");
+    assert(backup, "the record of a backup has its repository");
     return backUp(stanza, { ...backup, type: "full", adopts: task.adopts === true }, report);
   }
   if (task.kind === "test-restore") {
-    assert(directory !== null, "The record of a restore test has its directory.");
+    assert(directory !== null, "the record of a restore test has its directory");
     return testRestore({ ...stanza, directory }, task.mark, report);
   }
-  assert(installation, "The record of a node's task has its data directory.");
+  assert(installation, "the record of a node's task has its data directory");
   switch (task.kind) {
     case "prepare-restore":
       return prepareRestore(stanza, { ...installation, at: task.at, backup: task.backup ?? null }, report);
@@ -78,8 +77,7 @@ async function backUpOnSchedule({ paths, stanza, ...backup }: ScheduledBackup): 
   );
 }
 
-const argument = process.argv.at(-1);
-assert(argument);
+const argument = present(process.argv.at(-1), "the last argument");
 await (process.argv[2] === "--scheduled"
   ? backUpOnSchedule(JSON.parse(argument) as ScheduledBackup)
   : main(argument));
