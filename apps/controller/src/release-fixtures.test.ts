@@ -141,6 +141,11 @@ describe.each(fixtureVersions())("the backup of %s", (version) => {
     expect([...new Set(found)]).toEqual([]);
   });
 
+  it("has a job for the unfinished deployment and the unfinished key rotation", async () => {
+    const { data } = await rig.query<Outputs["jobs"]["list"]>("jobs.list", { state: "running" });
+    expect(data.map(({ kind }) => kind)).toEqual(expect.arrayContaining(["deployment", "key-rotation"]));
+  });
+
   it("has an unbroken audit log", async () => {
     const places = { dataDir: join(rig.dataDir, "postgres"), secretsDir: join(rig.dataDir, "secrets") };
     const db = openDatabase(runningPostgres(places) ?? expect.fail("The database is not running."));
