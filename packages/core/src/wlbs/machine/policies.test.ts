@@ -19,7 +19,8 @@ test("new weights move only the difference, and hosts that lose nothing release 
   deliver(lab, withRule({ weights }));
   lab.run(500);
   expect(lab.shares("http")).toEqual({ "web-1": 1639, "web-2": 1638, "web-3": 819 });
-  expect(lab.host("web-1").installs - before).toBe(1);
+  // One install takes the buckets, and one loads the connections that web-3 has announced in them.
+  expect(lab.host("web-1").installs - before).toBe(2);
   expect(lab.host("web-3").state.kernel.slots[0]?.draining).toBe(1365 - 819);
   expect(lab.host("web-2").state.journal.history[0]).toMatchObject({ cause: "modified-rules", initiator: 0 });
 });

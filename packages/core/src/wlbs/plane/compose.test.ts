@@ -1,6 +1,6 @@
 /** The data plane that the kernel receives: tables, the default host, ICMP echo, and the front host in direct mode. */
 import { expect, test } from "vitest";
-import { Machines } from "../testing/machines.ts";
+import { type Machine, Machines } from "../testing/machines.ts";
 import { samplePolicy, sampleRule } from "../testing/sample.ts";
 import { MARK, type PlaneTable, type WlbsPolicy } from "../types.ts";
 
@@ -16,6 +16,10 @@ function linked(lab: Machines): Machines {
 }
 
 const has = (table: PlaneTable | undefined, mark: number) => table?.marks.includes(mark) ?? false;
+
+/** For each install after the first `count`: whether it resets unknown connections. */
+const resetsOfInstalls = ({ effects }: Machine, count: number) =>
+  effects.flatMap((effect) => (effect.kind === "install" ? [Boolean(effect.plane.resets)] : [])).slice(count);
 
 test("equal rules share a table, a closed one gets its own or none", () => {
   const lab = cluster();
@@ -116,7 +120,7 @@ test("direct mode: a draining host is dropped once its last connection closes", 
   expect(draining(2)).toBe(0);
 });
 
-test("a lost host causes exactly one install on each host that gains buckets", () => {
+test("a lost host causes one install that takes its buckets, and one that resets its connections", () => {
   const lab = cluster();
   const [before, atRest] = [lab.host("web-1").installs, lab.host("web-1").plane?.generation];
   lab.host("web-3").isCut = true;
@@ -124,14 +128,14 @@ test("a lost host causes exactly one install on each host that gains buckets", (
   expect(lab.host("web-1").plane?.generation).toBe(atRest);
   lab.run(1000);
   expect(lab.host("web-1").owned("http")).toBe(2048);
-  expect(lab.host("web-1").installs - before).toBe(1);
+  expect(resetsOfInstalls(lab.host("web-1"), before)).toEqual([false, true]);
 });
 
-test("direct mode: the front host installs once for a lost host, and again when draining buckets are trimmed", () => {
+test("direct mode: the front host installs once more for a lost host, when draining buckets are trimmed", () => {
   const lab = linked(cluster(direct));
   const before = lab.host("web-1").installs;
   lab.host("web-3").isCut = true;
   lab.run(1500);
   expect(lab.host("web-1").owned("http")).toBe(2048);
-  expect(lab.host("web-1").installs - before).toBe(2);
+  expect(resetsOfInstalls(lab.host("web-1"), before)).toEqual([false, false, true]);
 });
