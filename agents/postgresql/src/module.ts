@@ -1,8 +1,8 @@
 /** Applies the declarations of a node's databases, and dispatches the requests of `node.database`. */
 
+import { publishFinding } from "@bulkhead/core/finding";
 import { errorText } from "@bulkhead/core/fleet";
 import type { DatabaseRequest, MscsPolicy } from "@bulkhead/core/mscs";
-import { publishFinding } from "@bulkhead/core/problems";
 import { resolveSecrets } from "@bulkhead/core/secrets";
 import { parseDatabaseRequest } from "@bulkhead/protocol";
 import { type AppliedPolicy, createSerialQueue, type DatabaseModule } from "@bulkhead/runtime";

@@ -1,9 +1,9 @@
 /** Answers the planner: would this node's PostgreSQL work with a planned policy? It changes nothing. */
 
+import { type Finding, warning } from "@bulkhead/core/finding";
 import { errorText } from "@bulkhead/core/fleet";
 import { hasDeclarations, type Source } from "@bulkhead/core/mscs";
 import { statusFindings, trialFindings } from "@bulkhead/core/mscs/database-agent";
-import { type Finding, warning } from "@bulkhead/core/problems";
 import { checkClients } from "./activity/clients.ts";
 import type { StatusReader } from "./activity/status.ts";
 import { tryOnScratchServer } from "./declared/scratch-server.ts";

@@ -92,6 +92,7 @@ const allowed: Record<string, readonly string[]> = {
     "types:core",
   ],
   "agents/postgresql": [
+    "core/finding",
     "core/fleet",
     "core/format",
     "core/mscs",

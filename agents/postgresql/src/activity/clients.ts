@@ -1,5 +1,6 @@
 /** Reads who is connected to a database, and whether planned lines of pg_hba.conf would lock them out. */
 
+import type { Finding } from "@bulkhead/core/finding";
 import { parseCidr } from "@bulkhead/core/fleet";
 import type { Client } from "@bulkhead/core/mscs";
 import {
@@ -8,7 +9,6 @@ import {
   type RecentClients,
   recentClientsMax,
 } from "@bulkhead/core/mscs/database-agent";
-import type { Finding } from "@bulkhead/core/problems";
 import type { PairDatabase } from "../server/database.ts";
 import type { Layout } from "../server/layout.ts";
 import { type Machine, ownAddresses } from "../server/machine.ts";

@@ -1,6 +1,7 @@
 /** Checks that this node could copy a source and serve its application, before any data is set aside. */
 
 import { dirname } from "node:path";
+import type { Finding } from "@bulkhead/core/finding";
 import { compareWithSource, type Source } from "@bulkhead/core/mscs";
 import {
   type CopyAttempt,
@@ -10,7 +11,6 @@ import {
   sourceLoginFindings,
   trialFindings,
 } from "@bulkhead/core/mscs/database-agent";
-import type { Finding } from "@bulkhead/core/problems";
 import { type ScratchTrial, tryOnScratchServer } from "../declared/scratch-server.ts";
 import type { PairDatabase } from "../server/database.ts";
 import type { Location } from "../server/layout.ts";

@@ -1,7 +1,6 @@
 /** Proves a backup: restores it, replays the archive to the primary's mark, and reads every page. */
-import assert from "node:assert/strict";
 import { join } from "node:path";
-import { errorText, render } from "@bulkhead/core/fleet";
+import { assert, errorText, render } from "@bulkhead/core/fleet";
 import type { Mark, StoredBackup } from "@bulkhead/core/mscs";
 import { backupToTest } from "@bulkhead/core/mscs/database-agent";
 import { asOwner, emptyDirectory, type Progress, type Stanza } from "../backups/programs.ts";
@@ -26,7 +25,7 @@ export async function testRestore(
   const programs = await findServer(stanza.run, mark.major);
   if (programs === null) throw new Error(`PostgreSQL ${mark.major} is not installed on the backup machine.`);
   const stored = (await readStanza(stanza)).at(-1);
-  assert(stored, "A stanza without a database is rejected.");
+  assert(stored, "the stanza has a database");
   const choice = backupToTest(stored, mark);
   if ("refusal" in choice) throw new Error(render(choice.refusal));
   const { backup } = choice;
