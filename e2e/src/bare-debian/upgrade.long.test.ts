@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { beforeEach, describe, expect, it } from "vitest";
 import { cli } from "../cli.ts";
-import { all, sh } from "../machines/first-site.ts";
+import { all } from "../machines/first-site.ts";
 import { buildPackage, installController, runOn } from "../machines/installed.ts";
 import { extractRelease } from "../machines/released.ts";
 import { runLocally, startRequests, waitUntilOnline } from "../machines/steps.ts";

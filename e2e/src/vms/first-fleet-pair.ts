@@ -9,7 +9,7 @@ import { createServer, drill, forEmulation, useRouter } from "./first-fleet.ts";
 import { onlineOn, ownerOf, peerOf } from "./owners.ts";
 import { db1, db2, witness } from "./pair-setup.ts";
 import { enroll } from "./steps.ts";
-import { slowMs, Vm } from "./vm.ts";
+import { slowMs, type Vm } from "./vm.ts";
 
 const nodes = [db1, db2];
 const backTier = [...nodes, witness];

@@ -8,7 +8,7 @@ import { runLocally } from "../machines/steps.ts";
 import { vip } from "../system.ts";
 import { routeToClient, startStrictRouter } from "./router.ts";
 import { startEmptyController } from "./steps.ts";
-import { Vm } from "./vm.ts";
+import type { Vm } from "./vm.ts";
 
 export const intranetAddress = "10.77.0.50";
 export const spareAddress = "10.77.0.99";

@@ -1,6 +1,5 @@
 /** The doctor's query to each machine, and the risks in its answer. */
 
-import { fixTo } from "../fixes/fix.ts";
 import { defineMessages, formatList, type LowDisk } from "../fleet/index.ts";
 import { count } from "../format/format.ts";
 import { clockSkewFix, clockSkewText, maxClockSkewMs } from "../mscs/index.ts";

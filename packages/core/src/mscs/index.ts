@@ -100,7 +100,6 @@ export * from "./pacemaker/begin-trials.ts";
 export * from "./pacemaker/cib-model.ts";
 export {
   compileCib,
-  failsBackImmediately,
   latestRevision,
   ownedIds,
   possibleOwnersOf,

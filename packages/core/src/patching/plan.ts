@@ -1,6 +1,5 @@
 /** The plan of a patch run: which machines, in which order, what happens to each, and what speaks against it. */
 
-import { fixBy } from "../fixes/fix.ts";
 import {
   createRefusal,
   defineMessages,

@@ -1,13 +1,5 @@
 /** The plan of a release: what happens to each host, in which order, and what speaks against it. */
-import { fixBy } from "../fixes/fix.ts";
-import {
-  createRefusal,
-  defineMessages,
-  type Message,
-  type Refusal,
-  render,
-  shellWord,
-} from "../fleet/index.ts";
+import { createRefusal, defineMessages, type Refusal, render, shellWord } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
 import type { Machine, PatchFleet } from "../patching/fleet.ts";
 import { refuseTaking } from "../patching/obstacles.ts";

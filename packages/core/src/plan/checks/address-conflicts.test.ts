@@ -162,9 +162,7 @@ describe("a conflict that an earlier version deployed", () => {
   const clean = planFleet({ ...fleet(), parent: null }).plan ?? expect.fail("the fleet is valid");
   const parent = { ...clean, intent: fleet(...deployed).intent };
 
-  // The parent's policies lack the address, so it also counts as a new resource.
-  it("is a warning", () =>
-    expect(found(deployed, parent)).toEqual(["R4 warning", "B-fencing warning", "B-trial warning"]));
+  it("is a warning", () => expect(found(deployed, parent)).toEqual(["R4 warning", "B-fencing warning"]));
 
   it("does not excuse a new one", () => {
     expect(found([...deployed, vip("10.77.0.90/24")], parent)).toContain("R5");

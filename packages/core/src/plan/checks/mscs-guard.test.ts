@@ -66,7 +66,7 @@ describe("a pair", () => {
     [
       "no witness, with replicated data",
       ["B-protection error"],
-      (intent, { nodes }) => {
+      (intent) => {
         pairOf(intent).witness = null;
         sqlOf(intent).resources = [{ ...sampleCommon("mirror", []), type: "drbd", resource: "sql" }];
       },

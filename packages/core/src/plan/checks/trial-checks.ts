@@ -13,7 +13,7 @@ import {
 import { type Policies, pairsOf } from "../clusters.ts";
 import { withoutEmptyGroups } from "../empty-groups.ts";
 import { type RefusalMessage, warning } from "../refusals.ts";
-import { groupObjects, pairObjects, resourceObjects } from "./iteration.ts";
+import { groupObjects, resourceObjects } from "./iteration.ts";
 
 type Essential = Extract<NewResource["essential"], { user: string }>;
 type Group = { cluster: string; name: string };

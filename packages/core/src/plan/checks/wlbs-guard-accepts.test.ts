@@ -50,7 +50,7 @@ describe("a WLBS cluster passes with a warning about", () => {
     [
       "unicast heartbeats in multicast mode",
       "B-multicast",
-      (web, { nodes }) => {
+      (web) => {
         web.heartbeatTransport = "unicast";
       },
     ],
