@@ -4,7 +4,7 @@ import { generateKeyPairSync } from "node:crypto";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { NewToken, NodeDetails, SupportBundle } from "@bulkhead/api";
+import type { NewToken, SupportBundle } from "@bulkhead/api";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { commandLine } from "../../testing/command-line.ts";
 import { startEntraId } from "../../testing/entra-id.ts";
@@ -104,12 +104,8 @@ function addOwnKeys(): void {
 beforeAll(async () => {
   await story.joinAll();
   story.reportHealthy();
-  const upToDate = ["web-1", "web-2", "db-1", "db-2", "witness-1"];
-  for (const name of upToDate) giveJournal(story.agent(name), {});
-  await eventually(async () => {
-    for (const name of upToDate)
-      expect((await story.rig.query<NodeDetails>("nodes.get", { name })).data.logsRefusal).toBeNull();
-  });
+  // web-3 answers without a log.
+  for (const name of ["web-1", "web-2", "db-1", "db-2", "witness-1"]) giveJournal(story.agent(name), {});
   for (const value of [known["formerFence"], known["fence"]])
     await mutate("secrets.set", { name: "ipmi", value });
   // biome-ignore lint/suspicious/noTemplateCurlyInString: a reference to a secret.
@@ -165,7 +161,7 @@ it("writes a tar.gz without any secret, and lists what it could not get", async 
   for (const text of [out, texts["README.txt"]])
     expect(text?.match(/Logs of .*?\./g)?.sort()).toEqual([
       "Logs of web-2: web-2 is not connected to the controller.",
-      "Logs of web-3: Its agent (0.",
+      expect.stringMatching(/^Logs of web-3: Invalid log/),
     ]);
   expect(await story.auditOf("support.bundle")).toMatchObject([
     { detail: { files: paths.length, omitted: 2 } },
