@@ -27,7 +27,7 @@ import {
   waitUntilOnline,
   withLabFencing,
 } from "../machines/steps.ts";
-import { addShop, commits } from "../replicated/admin.ts";
+import { addShop, addShopRules, commits } from "../replicated/admin.ts";
 import { heal, home, protectedPair } from "../replicated/pair.ts";
 import { installed, until, vip } from "../system.ts";
 
@@ -76,6 +76,8 @@ export async function buildSite(packageFile: string): Promise<void> {
   ]);
   expect(output, "a token").not.toContain("bh1.");
   await Promise.all([waitUntilOnline(all), prepareServers()]);
+  // Before the deployment, because a running pair rightly reports the moment in which only one node has the rules.
+  await Promise.all(pair.map((node) => sh(node, `${addShopRules} /etc/postgresql/*/main/pg_hba.conf`)));
   await applyFirstFleet({
     without: ["intranet"],
     adapt: (text) => withLabFencing(text).replace("10.77.0.51", address).replace(skipFencing, ""),
@@ -84,7 +86,7 @@ export async function buildSite(packageFile: string): Promise<void> {
   const primary = await until("a primary", owner);
   await createDatabase(primary);
   expect(await asClient("CREATE TABLE orders AS SELECT 7; TABLE orders", address)).toBe("7");
-  await addShop(primary);
+  await addShop(primary, []);
 }
 
 /** Repairs what an earlier test has left, and shows that clients are served. */

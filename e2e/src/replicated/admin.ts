@@ -88,10 +88,12 @@ export async function expectTakeover({
 export const shopTables =
   "CREATE TABLE visits (host text PRIMARY KEY, count bigint); CREATE TABLE ledger (seq bigint PRIMARY KEY)";
 
+/** Takes the path of pg_hba.conf. */
+export const addShopRules = "sed -i '1i local all all trust\\nhost shop shop samenet trust'";
+
 export async function trustShop(targets: readonly string[]): Promise<void> {
-  const rules = "1i local all all trust\\nhost shop shop samenet trust";
   for (const node of targets)
-    await asAdmin(node, `sed -i '${rules}' $etc/pg_hba.conf; pg_ctl -s -D $data reload`);
+    await asAdmin(node, `${addShopRules} $etc/pg_hba.conf; pg_ctl -s -D $data reload`);
 }
 
 /** What the lab's clients and the scenarios need on bare machines. */
