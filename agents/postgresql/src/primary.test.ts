@@ -188,6 +188,17 @@ describe.skipIf(!canRunPostgres)("a primary", () => {
     expect(`${log()}${node.commands.join()}`).not.toMatch(/s3cr3t|SCRAM-SHA-256\$/);
   });
 
+  it("keeps other applications out of a new database, but not a follower's checks", async () => {
+    await node.ask("create", { name: "wiki", isForReplication: false }, "secret");
+    await node.ask("create", { name: "copier", isForReplication: true }, "secret");
+    await node.ask("create", { name: "mail", isForReplication: false }, "secret");
+    const login = (user, sql = "SELECT 1") =>
+      node.sh(`psql -XAt postgresql://${user}:secret@127.0.0.1:${node.port}/mail -c '${sql}'`);
+    await login("mail", "CREATE TEMPORARY TABLE drafts ()");
+    await expect(login("wiki")).rejects.toThrow("CONNECT privilege");
+    expect(await login("copier")).toBe("1\n");
+  });
+
   it("finds the clients that would be locked out", async () => {
     await node.ask("create", { name: "app", isForReplication: false }, "secret");
     const psql = startDialog(`${programs}/psql`, [

@@ -128,6 +128,7 @@ if (!standIn)
   it("a backup and a contact point make the doctor green", async () => {
     const uri = (await runOn(controller, `${command(/ database create /)} 2>/dev/null`)).trim();
     expect(await sh("client", `psql -At '${uri}'`, "SELECT current_database()")).toBe("shop\n");
+    expect(await sh("client", `psql -At '${uri}'`, "SHOW data_checksums")).toBe("on\n");
     await runOn(controller, command(/ database backup /));
     await runOn(controller, command(/ alerts add /).replace(/https:\S+/, "http://127.0.0.1:9/"));
     expect(await runOn(controller, command(/^bulkhead show /))).toContain("Restore test: passed");

@@ -11,6 +11,7 @@ export * from "./logger.ts";
 export * from "./machine.ts";
 export * from "./next-read.ts";
 export * from "./observations.ts";
+export * from "./postgresql-packages.ts";
 export * from "./run-script.ts";
 export * from "./server-processes.ts";
 export * from "./service-module.ts";

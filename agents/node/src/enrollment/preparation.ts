@@ -1,6 +1,7 @@
 /** The steps that make a machine ready for a role. */
 import { join } from "node:path";
 import { type Distribution, type MachineRole, machineRoles, offeredPackages } from "@bulkhead/core/fleet";
+import { withClusterSetting } from "@bulkhead/runtime";
 import { postgresPrograms, preparedServices } from "../machine/software.ts";
 import { runLogged } from "./logged-script.ts";
 import { firewallSteps } from "./open-ports.ts";
@@ -56,13 +57,17 @@ async function packageStep(
   const names = distribution.family === "debian" ? offeredPackages(listed, await aptOffers(machine)) : listed;
   const units = isMember ? null : daemons[service];
   const log = join(root, "var/log/bulkhead-prepare.log");
+  const createsCluster = distribution.family === "debian" && role === "postgresql" && !hasPostgresql;
   return {
     text: `Install these packages, without starting or enabling their services: ${names}`,
     run: async () => {
-      runLogged(
-        `${distribution.installUnattended} ${names}\n${units === null ? "" : disableDaemons(units)}`,
-        log,
-      );
+      const install = (): void =>
+        runLogged(
+          `${distribution.installUnattended} ${names}\n${units === null ? "" : disableDaemons(units)}`,
+          log,
+        );
+      if (createsCluster) await withClusterSetting("initdb_options = '--data-checksums'", install);
+      else install();
       if (!preparedServices(root).includes(service))
         throw new Error(`The programs of a ${title} are still missing. See ${log}.`);
       return `The packages are installed. The package manager's output is in ${log}.`;

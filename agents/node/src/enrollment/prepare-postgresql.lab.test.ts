@@ -34,9 +34,10 @@ function installed() {
 
 describe.skipIf(process.getuid?.() !== 0 || !program)("the role postgresql", () => {
   it("creates a cluster if the programs have none, and a second run changes nothing", async () => {
-    const { root, data, prepare, rules } = installed();
+    const { root, data, sh, prepare, rules } = installed();
     await prepare();
     expect(postgresClusters(root)).toEqual([version]);
+    expect(sh(`LC_ALL=C pg_controldata ${data}`)).toMatch(/checksum version: +1\n/);
     const first = rules();
     expect(first).toMatch(/\nhost all all samenet scram-sha-256\n$/);
     await prepare();

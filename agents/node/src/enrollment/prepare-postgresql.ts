@@ -55,7 +55,7 @@ async function ensureCluster({ root, run }: MachineTools): Promise<string> {
   const [present] = postgresClusters(root);
   if (present !== undefined) return `PostgreSQL ${present} has a database cluster.`;
   const { bin, version = "" } = programsOf(root);
-  const options = ["--auth-local=peer", "--auth-host=scram-sha-256"];
+  const options = ["--data-checksums", "--auth-local=peer", "--auth-host=scram-sha-256"];
   if (bin.includes("/lib/postgresql/"))
     await succeed(run, ["pg_createcluster", "--locale=C.UTF-8", version, "main", "--", ...options]);
   else {

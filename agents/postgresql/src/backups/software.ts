@@ -1,7 +1,7 @@
 /** Installs pgBackRest, and the PostgreSQL server that a backup machine needs for its restore tests. */
 
-import { mkdir, rm, stat, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { stat } from "node:fs/promises";
+import { join } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
 import { firstVersionWith, hasFeature } from "@bulkhead/core/mscs";
 import {
@@ -11,10 +11,9 @@ import {
   searchPath,
   thisDistribution,
   unsandboxed,
+  withClusterSetting,
 } from "@bulkhead/runtime";
 import { findServer } from "../server/programs.ts";
-
-const noClusterFile = "/etc/postgresql-common/createcluster.d/bulkhead.conf";
 
 async function install(run: Execute, packages: string): Promise<void> {
   const script = `${thisDistribution().installUnattended} ${packages}`;
@@ -86,11 +85,5 @@ async function installPackagesOf(run: Execute, major: string): Promise<void> {
       install(run, `${packages.postgresql} ${locales}`),
     );
   }
-  await mkdir(dirname(noClusterFile), { recursive: true });
-  await writeFile(noClusterFile, "create_main_cluster = false\n");
-  try {
-    await install(run, `postgresql-${major} locales`);
-  } finally {
-    await rm(noClusterFile, { force: true });
-  }
+  await withClusterSetting("create_main_cluster = false", () => install(run, `postgresql-${major} locales`));
 }

@@ -34,6 +34,17 @@ function scramVerifier(password: string): string {
   return `SCRAM-SHA-256$${iterations}:${salt.toString("base64")}$${keys}`;
 }
 
+/**
+ * PostgreSQL lets every user connect to a new database, so it stays closed until that is revoked. `pg_monitor` reads no table, and a pair that
+ * follows this one needs it to check each database.
+ */
+const databaseOf = (user: string): string => `CREATE DATABASE ${user} OWNER ${user} ALLOW_CONNECTIONS false;
+  BEGIN;
+  REVOKE ALL ON DATABASE ${user} FROM PUBLIC;
+  GRANT CONNECT ON DATABASE ${user} TO pg_monitor;
+  ALTER DATABASE ${user} ALLOW_CONNECTIONS true;
+  COMMIT;`;
+
 /** It never changes an existing user, because the caller would learn that user's new password. */
 export async function createUser(
   machine: Machine,
@@ -64,7 +75,7 @@ export async function createUser(
   const rights = isForReplication ? "LOGIN REPLICATION IN ROLE pg_monitor" : "LOGIN";
   const role = await run(`CREATE ROLE ${user} ${rights} PASSWORD ${literal(scramVerifier(password))}`);
   if (role.code !== 0) throw new Error(`Cannot create the user ${name}: ${errorOf(role)}.`);
-  const database = isForReplication ? null : await run(`CREATE DATABASE ${user} OWNER ${user}`);
+  const database = isForReplication ? null : await run(databaseOf(user));
   if (database !== null && database.code !== 0) {
     // Otherwise the next attempt would find the name taken.
     await run(`DROP ROLE ${user}`);
