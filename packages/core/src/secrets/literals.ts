@@ -90,19 +90,29 @@ function loginRanges(dialog: string): Range[] {
   );
 }
 
-function rangesAt(text: string, { key, kind, parents }: StringLocation): Range[] {
+/** The secrets that a value is known to contain, in order. */
+function knownRanges(text: string, { key, kind, parents }: StringLocation): Range[] {
   if (kind === "other") return [];
   if (kind === "parameter" && isSecretValue(key, text)) return [[0, text.length]];
-  if (kind !== "argument") return [...secretRanges(text)].sort(([a], [b]) => a - b);
-  if (key === "send" && loginRanges(text).length > 0)
-    return [...loginRanges(text), ...secretRanges(text)].sort(([a], [b]) => a - b);
-  // The option may be in the previous argument. The rest of the argument is secret, even after a space.
+  if (kind !== "argument") return inOrder(secretRanges(text));
+  if (isLogin(text, key)) return inOrder([...loginRanges(text), ...secretRanges(text)]);
+  // The option may be in the previous argument.
   const { command = "", args = [] } = parents.at(-2) as { command?: string; args?: string[] };
   const before = `${[command, ...args.slice(0, Number(key)).slice(-4)].join(" ")} `;
-  const starts = [...secretRanges(before + text)]
-    .map(([start]) => start - before.length)
-    .filter((start) => start >= 0);
-  return starts.length > 0 ? [[Math.min(...starts), text.length]] : [];
+  return inOrder(secretRanges(before + text))
+    .map(([start, end]): Range => [start - before.length, end - before.length])
+    .filter(([start]) => start >= 0);
+}
+
+const isLogin = (text: string, key: string): boolean => key === "send" && loginRanges(text).length > 0;
+
+const inOrder = (ranges: Iterable<Range>): Range[] => [...ranges].sort(([a], [b]) => a - b);
+
+/** What a value hides. No shell splits an argument, so its secret may continue after a space. */
+function rangesAt(text: string, place: StringLocation): Range[] {
+  const known = knownRanges(text, place);
+  const [first] = known;
+  return first && place.kind === "argument" && !isLogin(text, place.key) ? [[first[0], text.length]] : known;
 }
 
 export const holdsLiteral = (text: string, place: StringLocation): boolean =>
@@ -119,9 +129,29 @@ export function holdsMask(text: string, place: StringLocation): boolean {
 export function literalsIn(part: unknown): string[] {
   const values = new Set<string>();
   forEachString(part, (text, place) => {
-    for (const range of rangesAt(text, place)) values.add(unquoted(text.slice(...range)));
+    for (const range of [...rangesAt(text, place), ...knownRanges(text, place)])
+      values.add(unquoted(text.slice(...range)));
   });
   return [...values];
+}
+
+/** The next setting in a list of mount options, a connection string or a URL's query. */
+const nextSetting = /[,;&] ?[\w .-]{1,40}=.*/s;
+
+/** What a program can extract from a secret value and repeat alone, such as the decoded password of a URL. */
+export function secretParts(value: string): string[] {
+  const inner = [...secretRanges(value)].map((range) => unquoted(value.slice(...range)));
+  const parts = [value, ...inner].flatMap((part) => [part, part.replace(nextSetting, "")]);
+  const decoded = parts.flatMap((part) => [part.replaceAll(/\\(.)/g, "$1"), percentDecoded(part)]);
+  return [...new Set([...parts, ...decoded])].filter((part) => part !== value);
+}
+
+function percentDecoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    return text;
+  }
 }
 
 /** Returns the same object if it contains no secrets. */
@@ -134,10 +164,7 @@ export const maskLiteral = (text: string, place: StringLocation): string =>
 
 /** Masks what looks like a secret in a program's output. */
 export function maskText(text: string): string {
-  return maskRanges(
-    text,
-    [...secretRanges(text)].sort(([a], [b]) => a - b),
-  );
+  return maskRanges(text, inOrder(secretRanges(text)));
 }
 
 function maskRanges(text: string, sorted: readonly Range[]): string {

@@ -1,6 +1,6 @@
 /** Masks secrets in text that any program may have written, such as a log. */
 import { mask } from "../fleet/index.ts";
-import { literalsIn, maskText } from "./literals.ts";
+import { literalsIn, maskText, secretParts } from "./literals.ts";
 import { literalRedactions, prefixMatchLength, quotedForms, redact } from "./redact.ts";
 
 export type Masker = (text: string) => string;
@@ -26,5 +26,6 @@ export function withoutLiteralsOf<T>(source: unknown, report: T): T {
 export function spellingsOf(value: string): string[] {
   // A key's first line is the same for all keys, so only its content counts.
   const lines = value.includes("\n") ? value.split(/\s*\n\s*/).filter(({ length }) => length >= 8) : [];
-  return [value.trim(), ...lines].filter((part) => !part.startsWith("-----")).flatMap(quotedForms);
+  const parts = lines.length > 0 ? lines : secretParts(value.trim());
+  return [value.trim(), ...parts].filter((part) => !part.startsWith("-----")).flatMap(quotedForms);
 }

@@ -1,18 +1,20 @@
 /** Removes known secret values from what nodes report. Programs repeat their parameters in error messages. */
 import { mask } from "../fleet/index.ts";
+import { secretParts } from "./literals.ts";
 import { escapedForms, secretNameOf, secretReference } from "./references.ts";
 import { mapStrings, type StringLocation } from "./strings.ts";
 
 /** Maps each secret value to its replacement. */
 export type Redactions = ReadonlyMap<string, string>;
 
-/** Replaces each value with its fleet file reference. `values` is keyed by secret ID. */
+/** Replaces each value with its fleet file reference, and masks its secret parts. `values` is keyed by secret ID. */
 export function namedRedactions(values: Readonly<Record<string, string>>): Redactions {
-  return new Map(
-    Object.entries(values).flatMap(([id, value]) =>
+  return new Map([
+    ...literalRedactions(Object.values(values).flatMap(secretParts).flatMap(quotedForms)),
+    ...Object.entries(values).flatMap(([id, value]) =>
       quotedForms(value).map((spelling) => [spelling, secretReference(secretNameOf(id))] as const),
     ),
-  );
+  ]);
 }
 
 /** The value as it is, and as it appears in a command line, in JSON and in a URL. */

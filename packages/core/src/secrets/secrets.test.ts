@@ -11,6 +11,7 @@ import {
   secretReference as ref,
   resolveSecrets,
   secretsUsedBy,
+  withoutLiteralsOf,
 } from "./index.ts";
 
 const parameter = (name: string, value: string) => ({ parameters: { [name]: value } });
@@ -134,4 +135,31 @@ describe("a report", () => {
     });
     expect(redact({ why: "exit code 1" }, literalRedactions(["1"]))).toEqual({ why: "exit code 1" });
   });
+});
+
+describe("a program that repeats only the password", () => {
+  const report = (password) => ({ text: `login with ${password} as backup failed` });
+  const masked = { text: "login with ******** as backup failed" };
+
+  it.each([
+    [probe("/bin/check", "--catalog", "user=backup password=Invented-7 dbname=catalog"), "Invented-7"],
+    [probe("/bin/check", "user=backup password='Invented 7' dbname=catalog"), "Invented 7"],
+    [probe("/bin/check", String.raw`password='Invented\'7' dbname=catalog`), "Invented'7"],
+    [probe("/bin/check", "Server=db;Password=Invented-7;User Id=backup"), "Invented-7"],
+    [probe("/bin/check", "postgres://backup:Invented%407@db/catalog"), "Invented@7"],
+    [probe("/bin/check", "https://db/?password=Invented-7&user=backup"), "Invented-7"],
+    [probe("/bin/sh", "-c", "mysql -pInvented-7 catalog"), "Invented-7"],
+    [parameter("options", "password=Invented-7,vers=3"), "Invented-7"],
+    [parameter("authorization", "Bearer Invented-7"), "Invented-7"],
+    [command(String.raw`/bin/app --password Invented\ 7`), "Invented 7"],
+  ])("of %j gets it masked", (source, password) => {
+    expect(withoutLiteralsOf(source, report(password))).toEqual(masked);
+  });
+
+  it.each(["postgres://backup:Invented%2D7@db/catalog", "host=db password=Invented-7 user=backup"])(
+    "of the named secret %s gets it masked",
+    (value) => {
+      expect(redact(report("Invented-7"), namedRedactions({ "url@1": value }))).toEqual(masked);
+    },
+  );
 });

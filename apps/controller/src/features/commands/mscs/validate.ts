@@ -15,7 +15,7 @@ import {
 } from "@bulkhead/core/mscs";
 import { pairPaths, pairPathTests } from "@bulkhead/core/outside";
 import type { Plan } from "@bulkhead/core/plan";
-import { literalRedactions, literalsIn, redact } from "@bulkhead/core/secrets";
+import { withoutLiteralsOf } from "@bulkhead/core/secrets";
 import { type Parsed, readNodeFacts, readWitnessFacts } from "@bulkhead/protocol";
 import { eventBy } from "../../../base/audit-events.ts";
 import { askNode, type MscsServiceOptions, pairOf } from "./pairs.ts";
@@ -71,9 +71,8 @@ export async function runValidation(
   subject: { policy: MscsPolicy; plan: Plan | null | undefined },
 ): Promise<ValidationTest[]> {
   const { policy } = subject;
-  const literals = literalRedactions(literalsIn(policy));
   const [inspection, paths] = await Promise.all([inspect(options, policy), testPaths(options, subject)]);
-  return redact(validatePair(policy, inspection, paths), literals);
+  return withoutLiteralsOf(policy, validatePair(policy, inspection, paths));
 }
 
 function failedTests({ tests }: ValidationReport): string[] {
