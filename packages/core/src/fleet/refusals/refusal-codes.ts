@@ -89,6 +89,8 @@ const planCodes = {
     "No value contains a control character (a warning for a tab, a line break, or a value that is already deployed).",
   "B-split-clients": "Warning: two port rules belong to one service, but only one has a probe.",
   "B-worker": "A worker has a unit of its own, and counts toward the limit of 32 port rules.",
+  "B-partition":
+    "A cluster of two hosts cannot have `partition: majority`, because it would not survive the loss of its first host.",
   "B-udp-sessions": "Warning: UDP sessions that a drain would move.",
   "B-heartbeat-group": "Warning: two clusters share a heartbeat group.",
   "B-multicast": "Warning: heartbeats are unicast, but the delivery mode needs multicast.",

@@ -44,6 +44,7 @@ const checks: readonly Check[] = [
   vips.checkHeartbeatGroups,
   vips.checkMulticastNeeds,
   hosts.checkR8,
+  hosts.checkPartition,
   checkNumericNames,
   vips.checkR9,
   rules.checkR10,

@@ -57,6 +57,11 @@ describe("a WLBS cluster is refused with", () => {
     ["no hosts", /^R8: .*0 hosts/m, (web) => (web.hosts = {})],
     ["a host ID used twice", /^R8: .*web-1 and web-2/m, (web) => (host(web, "web-2").id = 1)],
     [
+      "two hosts that need a majority",
+      /^B-partition: .*down whenever web-1 fails/m,
+      (web) => delete web.hosts["web-3"] && Object.assign(web, { partition: "majority" }),
+    ],
+    [
       "33 hosts",
       /^R8: .*33/m,
       (web) => {

@@ -30,6 +30,19 @@ const say = defineMessages({
       reason: `A cluster has 1 to ${hostsMax} hosts.`,
       fix: count === 0 ? `Add a host under wlbs.${cluster}.hosts.` : "Split the cluster.",
     }),
+  "majority-of-two": (cluster: string, first: string) =>
+    refusal(
+      "B-partition",
+      [
+        ["fleet", `wlbs.${cluster}.partition`],
+        ["wlbs-cluster", cluster],
+      ],
+      {
+        message: `WLBS cluster ${cluster} would be down whenever ${first} fails, because it has two hosts and "partition: majority"`,
+        reason: "One host of two is no majority, and only the host with the lower ID wins the tie.",
+        fix: 'Add a third host, or remove "partition".',
+      },
+    ),
   "same-host-id": (cluster: string, { value: id, name, other }: Repeated<number>) =>
     refusal("R8", [["wlbs-cluster", cluster], ...named("wlbs-host", name, other)], {
       about: [`${id}`],
@@ -108,6 +121,15 @@ export function checkR8(intent: Intent): RefusalMessage[] {
       ...(count >= 1 && count <= hostsMax ? [] : [say("host-count", cluster, count)]),
       ...repeated.map((id) => say("same-host-id", cluster, id)),
     ];
+  });
+}
+
+export function checkPartition(intent: Intent): RefusalMessage[] {
+  return eachCluster(intent, (cluster, { hosts, partition }) => {
+    const [first, ...others] = Object.entries(hosts).sort(([, a], [, b]) => a.id - b.id);
+    return first && others.length === 1 && partition === "majority"
+      ? say("majority-of-two", cluster, first[0])
+      : [];
   });
 }
 
