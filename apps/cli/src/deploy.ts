@@ -2,7 +2,7 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import type { DeploymentView, PlanView } from "@bulkhead/api";
-import { formatList, shellWord } from "@bulkhead/core/fleet";
+import { formatList, howToFix, shellWord } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
 import { type Command, Option } from "commander";
 import type { Api } from "./connect.ts";
@@ -33,7 +33,7 @@ export function addDeployOptions(command: Command): Command {
     .option("-m, --comment <text>", "why you are deploying this, shown in the list of deployments")
     .option("--no-rollback", "keep the change even if a service stops working")
     .option("--no-wait", "do not wait for the result")
-    .option("--yes", "skip confirmation, even if the plan removes something", false);
+    .option("--yes", "skip confirmation; without a terminal, a plan that removes something needs it", false);
 }
 
 /** R32 is the only rule that can be overridden, because the change may be what lets the cluster converge. */
@@ -68,11 +68,7 @@ export async function runPlan(
   printRemovals(plan, "stderr");
   if (!session.json()) printReport(false, plan, () => `${planText(plan)}\n`);
   await confirm?.();
-  const risks = riskToConfirm(plan);
-  if (risks !== null && !yes && isInteractive()) {
-    const isConfirmed = await confirmYes(`Type yes to ${risks}:`);
-    if (!isConfirmed) throw new Failure("Nothing was applied.");
-  }
+  if (!yes) await confirmRisks(plan);
   const api = session.api();
   const started = await api.deployments.start.mutate({
     planId: plan.id,
@@ -85,6 +81,18 @@ export async function runPlan(
   if (!session.json()) printReport(false, finished, deploymentText);
   if (finished.state === "refused" || finished.state === "failed") process.exitCode = 1;
   return finished;
+}
+
+/** A script cannot be asked, so it needs --yes for a removal. */
+async function confirmRisks(plan: PlanView): Promise<void> {
+  const risks = riskToConfirm(plan);
+  if (risks === null) return;
+  if (isInteractive()) {
+    if (!(await confirmYes(`Type yes to ${risks}:`))) throw new Failure("Nothing was applied.");
+  } else if (plan.report.endings?.length)
+    throw new Failure(
+      `Nothing was applied, because the plan removes ${removalNames(plan.report)}.\n  ${howToFix} If you want that, run the command again with --yes.`,
+    );
 }
 
 /** Describes what needs confirmation, or returns null. Reverting your own change needs none. */

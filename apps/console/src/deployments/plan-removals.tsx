@@ -40,7 +40,7 @@ export function RemovalDialog({ endings, open, command, onApply, onClose }: Remo
       open={open}
       onClose={onClose}
       title={`Remove ${removalNames(endings)}?`}
-      lead="Clients may be using these services now."
+      lead="Clients may rely on this now."
     >
       <ActionForm
         lines={endings.map(({ text }) => disruptive(sentence(text)))}

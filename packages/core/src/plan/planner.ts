@@ -16,6 +16,7 @@ import { excuseDeployed } from "./already-deployed.ts";
 import { checkKeptAddresses, excuseBystanders, keepDeployed } from "./bystanders.ts";
 import { change } from "./changes/change.ts";
 import { changesBetween, hasSameService } from "./changes/changes.ts";
+import { droppedFields } from "./changes/dropped-fields.ts";
 import { maskedChanges } from "./changes/masked-changes.ts";
 import { removalsBetween } from "./changes/removals.ts";
 import { checkAddressConflicts } from "./checks/address-conflicts.ts";
@@ -27,7 +28,7 @@ import { checkPairRenames } from "./checks/pair-renames.ts";
 import { checkPolicySizes } from "./checks/policy-size.ts";
 import { checkPostgresClashes } from "./checks/postgres-clashes.ts";
 import { checkProtected } from "./checks/protected.ts";
-import { checkLostProtection } from "./checks/protection-checks.ts";
+import { checkLostProtection, endedProtections } from "./checks/protection-checks.ts";
 import { checkMasks } from "./checks/secret-checks.ts";
 import { checkAffectedUsers } from "./checks/service-checks.ts";
 import { checkSizes } from "./checks/sizes.ts";
@@ -165,7 +166,11 @@ function buildPlan(input: PlanInput, keys: readonly ClusterKey[], warnings: read
   );
   const changes = withResent(described, { before, policies, inventory });
   const plan: Plan = { parent: parent?.hash ?? null, intent, policies: sorted(policies), changes };
-  const endings = removalsBetween(before, policies).map(render);
+  const endings = [
+    ...removalsBetween(before, policies),
+    ...droppedFields(deployed ?? nothingDeployed.intent, intent),
+    ...endedProtections(before, policies),
+  ].map(render);
   const summary =
     changes.length === 0 && deployed && !hasSameServiceSettings(deployed, intent)
       ? say("only-services-change")

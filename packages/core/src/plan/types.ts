@@ -87,7 +87,7 @@ export interface NodeChange {
   lines: string[];
 }
 
-/** Something that clients use now and that a plan removes. */
+/** A service or a protection that a plan ends. */
 export interface Removal {
   object: ObjectRef;
   /** The cluster or pair that loses it. */

@@ -40,8 +40,18 @@ it("asks for confirmation at a terminal, naming the removals, and accepts only y
   expect(await inForce()).toBe(fleetYaml());
 });
 
+it.each([[[]], [["--json"]]])("refuses a script's removal without --yes, with %j", async (flags) => {
+  const { code, out, err } = await bulkhead(["apply", "-f", file, ...flags]);
+  expect(out + err).toContain(
+    "Nothing was applied, because the plan removes pair data and host web-3 of web.",
+  );
+  expect(out + err).toContain("--yes");
+  expect(code).toBe(1);
+  expect(await inForce()).toBe(fleetYaml());
+});
+
 it("leaves other clusters unchanged with --only", async () => {
-  const ended = await bulkhead(["apply", "-f", file, "--only", "web", "--no-wait"]);
+  const ended = await bulkhead(["apply", "-f", file, "--only", "web", "--no-wait", "--yes"]);
   expect(ended).toMatchObject({
     code: 0,
     err: expect.stringContaining("This plan removes host web-3 of web:"),
@@ -54,12 +64,16 @@ it("leaves other clusters unchanged with --only", async () => {
   });
 });
 
-it("refuses to remove protected objects, and does not prompt scripts for other removals", async () => {
+it("refuses to remove protected objects, even with --yes, and needs --yes to end that protection", async () => {
   expect(await bulkhead(["apply", "-f", "-", "--no-wait"], guarded)).toMatchObject({ code: 0, err: "" });
-  const refused = await bulkhead(["apply", "-f", file]);
+  const refused = await bulkhead(["apply", "-f", file, "--yes"]);
   expect(refused).toMatchObject({ code: 1, out: expect.stringContaining("Pair data is protected") });
-  expect((await bulkhead(["apply", "-f", "-", "--no-wait"], fleetYaml())).code).toBe(0);
-  const ended = await bulkhead(["apply", "-f", file, "--no-wait"]);
+  expect(await bulkhead(["apply", "-f", "-", "--no-wait"], fleetYaml())).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('removes "protected" from data'),
+  });
+  expect((await bulkhead(["apply", "-f", "-", "--no-wait", "--yes"], fleetYaml())).code).toBe(0);
+  const ended = await bulkhead(["apply", "-f", file, "--no-wait", "--yes"]);
   expect(ended).toMatchObject({ code: 0, err: expect.stringContaining("This plan removes pair data") });
   expect(await inForce()).toBe(onlyWeb);
   const [applied] = await story.auditOf("deployment.apply");

@@ -70,7 +70,7 @@ export function isWritten(field: Field, parent: object): boolean {
 }
 
 /** The option of an `either` or of `variants` that a written value belongs to. */
-function optionFor({ kind, options = [] }: Shape, written: unknown): Shape | undefined {
+export function optionFor({ kind, options = [] }: Shape, written: unknown): Shape | undefined {
   if (kind === "variants")
     return options.find(({ fields }) => isRecord(written) && fields?.[0]?.choices?.[0] === written["type"]);
   if (Array.isArray(written)) return options.find((option) => option.kind === "list");

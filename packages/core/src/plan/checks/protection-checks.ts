@@ -1,5 +1,5 @@
 /** B-unprotected: warns about a plan after which a group, or a pair as a whole, no longer survives the loss of a node. */
-import { defineMessages, formatList, serviceId, withPeriod } from "../../fleet/index.ts";
+import { defineMessages, formatList, type Message, serviceId, withPeriod } from "../../fleet/index.ts";
 import {
   concernsGroup,
   groupsBehindFencing,
@@ -10,18 +10,33 @@ import {
 } from "../../mscs/index.ts";
 import { type Policies, pairsOf } from "../clusters.ts";
 import { type RefusalMessage, warning } from "../refusals.ts";
-import type { Inventory } from "../types.ts";
+import type { Inventory, Removal } from "../types.ts";
 import { pairObjects } from "./iteration.ts";
 
 const idsOf = (cluster: string, groups: string[]): string =>
   formatList(groups.map((group) => serviceId(cluster, group)));
 
+/** A new gap, and the groups that were protected before it. */
+interface Loss {
+  cluster: string;
+  groups: string[];
+  gap: PairFinding;
+}
+
+const protectionOf = ({ cluster, groups }: Omit<Loss, "gap">): string =>
+  `the protection of ${groups.length > 0 ? idsOf(cluster, groups) : `pair ${cluster}`}`;
+
 const say = defineMessages({
-  "protection-ends": (cluster: string, groups: string[], gap: PairFinding) => {
+  removal: (cluster: string, groups: string[]): Removal => {
+    const what = protectionOf({ cluster, groups });
+    const text = `${what} ends: the loss of one node can cause an outage, or lose data`;
+    return { object: { kind: "fleet", name: `${cluster}: protection` }, cluster, what, text };
+  },
+  "protection-ends": ({ cluster, groups, gap }: Loss) => {
     const { message, fix } = renderFinding(gap);
     return warning("B-unprotected", pairObjects(cluster), {
       about: [gap.key, ...groups],
-      message: `This plan ends the protection of ${groups.length > 0 ? idsOf(cluster, groups) : `pair ${cluster}`}`,
+      message: `This plan ends ${protectionOf({ cluster, groups })}`,
       reason: `${withPeriod(message)}${gap.severity === "error" ? " Patch runs and drills refuse a pair that is not protected." : ""}`,
       fix: withPeriod(fix ?? "Undo that change, unless you accept the risk"),
     });
@@ -48,7 +63,20 @@ export function checkLostProtection(
     const old = deployed.get(cluster);
     if (old === undefined) return [];
     const isBroken = policy.fencing !== null && inventory.brokenFencing?.includes(cluster);
-    return [...newGaps(old, policy), ...(isBroken ? newlyWaiting(old, policy) : [])];
+    const losses = newGaps(old, policy).map((loss) => say("protection-ends", loss));
+    return [...losses, ...(isBroken ? newlyWaiting(old, policy) : [])];
+  });
+}
+
+/** One removal for each pair that loses protection, so that the admin must confirm the loss, whichever field causes it. */
+export function endedProtections(before: Policies, after: Policies): Message<Removal>[] {
+  const deployed = pairsOf(before);
+  return [...pairsOf(after)].flatMap(([cluster, policy]) => {
+    const old = deployed.get(cluster);
+    const losses = old === undefined ? [] : newGaps(old, policy);
+    return losses.length > 0
+      ? say("removal", cluster, [...new Set(losses.flatMap(({ groups }) => groups))])
+      : [];
   });
 }
 
@@ -57,7 +85,7 @@ function gapsOf(policy: MscsPolicy): PairFinding[] {
   return all.filter(({ severity, key }) => severity === "error" || groupOutages.includes(key));
 }
 
-function newGaps(old: MscsPolicy, policy: MscsPolicy): RefusalMessage[] {
+function newGaps(old: MscsPolicy, policy: MscsPolicy): Loss[] {
   const known = gapsOf(old);
   const wasPairProtected = known.every(({ severity }) => severity !== "error");
   const wereProtected = old.groups
@@ -67,7 +95,7 @@ function newGaps(old: MscsPolicy, policy: MscsPolicy): RefusalMessage[] {
   return gapsOf(policy).flatMap((gap) => {
     const groups = wereProtected.filter((name) => concernsGroup(policy, gap, name));
     const isLoss = groups.length > 0 || (wasPairProtected && gap.severity === "error");
-    return isLoss ? say("protection-ends", policy.cluster, groups, gap) : [];
+    return isLoss ? { cluster: policy.cluster, groups, gap } : [];
   });
 }
 
