@@ -118,7 +118,9 @@ async function whyNoSystemd(root: boolean): Promise<string | null> {
     return "The back tier is disabled: it needs root on the host to boot systemd, mount block devices and give Pacemaker its own user ID.";
   }
   const flags = ["--cgroup", "--mount", "--propagation", "private"];
-  const trial = "mount -t cgroup2 groups /mnt && mkdir /mnt/bulkhead-trial && rmdir /mnt/bulkhead-trial";
+  // The hierarchy is the machine's, so another lab may be making the same trial.
+  const trial =
+    'mount -t cgroup2 groups /mnt && made=$(mktemp -d /mnt/bulkhead-trial.XXXXXX) && rmdir "$made"';
   const { code, stderr } = await runTrial(["unshare", ...flags, "--", "sh", "-c", trial]);
   if (code === 0) return null;
   const output = stderr.trim().split("\n")[0];
