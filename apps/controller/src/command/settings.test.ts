@@ -53,6 +53,20 @@ it("lets an option go before the environment, and that before the file", () => {
   expect(read(whole, options, env)).toMatchObject({ data: "/srv/option", port: 1 });
 });
 
+it.each([
+  ["address: 0.0.0.0", "own"],
+  ['address: "::"', "own"],
+  ["address: 192.0.2.10\npublicUrl: https://bulkhead.example.org", "own"],
+  ["address: 127.example.org", "own"],
+  ["address: 127.0.0.2", null],
+  ['address: "[::1]"', null],
+  ["address: localhost", null],
+  ["address: 0.0.0.0\ntrustedProxies: 192.0.2.9", null],
+  ["address: 0.0.0.0\npublicUrl: http://192.0.2.10:7700", null],
+])("with %j, the certificate is %s", (text, certificate) => {
+  expect(read(text).certificate).toBe(certificate);
+});
+
 describe("refuses what cannot be meant, with its line and a fix", () => {
   it.each([
     ["port: 77x", "line 1: port 77x is not a port. Use a number from 1 to 65535."],
