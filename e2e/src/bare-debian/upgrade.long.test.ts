@@ -57,8 +57,11 @@ describe("the site", () => {
       controller,
       "cp -a /usr/lib/bulkhead /opt/released; sed s,/usr/lib/bulkhead,/opt/released,g /usr/bin/bulkhead > /opt/released/cli",
     );
+    await runOn(controller, "systemctl stop bulkhead-server-backup.timer; rm -rf /var/backups/bulkhead");
     await expectNoDisruption(async () => {
       await installController(controller, file);
+      const first = await runOn(controller, "ls /var/backups/bulkhead | head -n 1");
+      expect(first, "a backup before the migration").toMatch(/^controller-.*\.backup\n$/);
       await waitUntilOnline(all);
       await protectedPair();
       expect(await cli(0, "nodes")).toContain("outdated");

@@ -53,7 +53,7 @@ export async function packForDebian(content: string, target: string): Promise<st
   fs.chmodSync(place("usr/lib/bulkhead/nightly-backup"), 0o755);
   for (const [shell, file] of Object.entries(completionFiles))
     fs.writeFileSync(place(file), await run(process.execPath, [program, "completion", shell]));
-  for (const script of ["postinst", "prerm", "postrm"]) {
+  for (const script of ["preinst", "postinst", "prerm", "postrm"]) {
     fs.copyFileSync(path.join(scripts, script), place(`DEBIAN/${script}`));
     fs.chmodSync(place(`DEBIAN/${script}`), 0o755);
   }

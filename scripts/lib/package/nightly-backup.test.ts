@@ -38,12 +38,35 @@ function backUp(exitCode: number): number | null {
   return spawnSync("sh", [script, directory, "/passphrase"], { env }).status;
 }
 
+/** Adds backups that are newer than `recent` by name, and were written that many days ago. */
+function addLater(count: number, days: number): string[] {
+  const at = new Date(Date.now() - days * 86_400_000);
+  return Array.from({ length: count }, (_, index) => {
+    const name = `controller-202002${10 + index}T031500Z.backup`;
+    fs.writeFileSync(path.join(directory, name), "");
+    fs.utimesSync(path.join(directory, name), at, at);
+    return name;
+  });
+}
+
+it("keeps the newest 14 backups, whatever their age", () => {
+  const later = addLater(14, 100);
+  expect(backUp(0)).toBe(0);
+  expect(fs.readdirSync(directory).sort()).toEqual([recent, ...later.slice(1), expect.any(String), foreign]);
+});
+
 it("adds a private file, and deletes only its own old backups and leftovers", () => {
+  const later = addLater(13, 1);
   fs.writeFileSync(path.join(directory, `${old}.partial`), "");
   expect(backUp(0)).toBe(0);
   const files = fs.readdirSync(directory).sort();
-  expect(files).toEqual([recent, expect.stringMatching(/^controller-\d{8}T\d{6}Z\.backup$/), foreign]);
-  const added = path.join(directory, files[1] ?? "");
+  expect(files).toEqual([
+    recent,
+    ...later,
+    expect.stringMatching(/^controller-\d{8}T\d{6}Z\.backup$/),
+    foreign,
+  ]);
+  const added = path.join(directory, files.at(-2) ?? "");
   expect([fs.readFileSync(added, "utf8"), fs.statSync(added).mode & 0o777]).toEqual(["/passphrase\n", 0o600]);
 });
 

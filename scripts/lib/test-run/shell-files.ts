@@ -13,7 +13,7 @@ const unchecked = [
   "e2e/src/patch/apt-repository.sh",
   "e2e/src/vms/files/{build-base,build-image,power}.sh",
   "packages/nft/src/testing/editors/{none,readline}.sh",
-  "scripts/lib/package/debian/{postinst,postrm,prerm}",
+  "scripts/lib/package/debian/{preinst,postinst,postrm,prerm}",
 ];
 
 export interface ShellFile {
