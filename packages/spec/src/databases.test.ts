@@ -40,6 +40,14 @@ it("reads empty declarations as none, so that released agents accept the policy"
   expect(groupOf(file("settings: {}, clients: []"))).toStrictEqual(groupOf(file("port: 5432")));
 });
 
+it.each([
+  [key, 30],
+  [`${key}, maxAgeHours: 192`, 192],
+  ["stanza: mine", 192],
+])("a backup with %s may be %d hours old", (backup, hours) => {
+  expect(groupOf(file("port: 5432", backup))?.backup?.maxAgeHours).toBe(hours);
+});
+
 it("fills in the defaults of a source and of S3 storage", () => {
   const follow = 'follow: { hosts: old-db, user: copier, password: "${secret:source}" }';
   const s3 = 's3: { endpoint: s3.example.org, bucket: b, accessKey: 123, secretKey: "${secret:s3}" }';

@@ -18,9 +18,6 @@ export interface GroupName {
   group: string;
 }
 
-/** A daily backup, and six hours to spare. */
-const dailyMaxAgeHours = 30;
-
 /** An optional value that is empty is omitted from the file. */
 export interface BackupChoice {
   machine: string;
@@ -88,7 +85,6 @@ export function withBackups(file: PlainMap, name: GroupName, choice: BackupChoic
   const { machine, keySecret, directory, s3 } = choice;
   const path = [...groupPath(file, name), "backup"];
   return setAt(file, path, {
-    maxAgeHours: dailyMaxAgeHours,
     ...(backupMachineOf(file, name) === "" ? {} : mapAt(file, ...path)),
     machine,
     encryptionKey: secretReference(keySecret),

@@ -72,7 +72,7 @@ const submitted = (file: PlainMap, change: Settings = {}) =>
   omitUndefined(
     mapAt(withBackupValues(file, sql, { ...backupValues(file, sql), ...change }), ...path, "backup"),
   );
-const usual = { machine: "witness-1", encryptionKey: "${secret:backup-key-sql}", maxAgeHours: 30 };
+const usual = { machine: "witness-1", encryptionKey: "${secret:backup-key-sql}" };
 
 test("the unchanged backup form names the witness and a key, and replaces the admin's own tool", () => {
   expect(submitted(fileWith())).toEqual(usual);

@@ -15,6 +15,8 @@ import { defaultBackupDirectory } from "./managed.ts";
 
 /** A weekly backup, and a day to spare. */
 export const usualMaxAgeHours = 192;
+/** A daily backup, and six hours to spare. */
+const dailyMaxAgeHours = 30;
 
 const [commandField, argsField] = commandFields;
 
@@ -170,7 +172,9 @@ const backupFields = [
     kind: "number",
     range: [1, 8_784],
     unit: "h",
-    ...defaultsTo(usualMaxAgeHours),
+    ...optional,
+    usual: ({ machine }: { machine?: string }): number => (machine ? dailyMaxAgeHours : usualMaxAgeHours),
+    defaultText: `${dailyMaxAgeHours} with a machine, otherwise ${usualMaxAgeHours}`,
   },
 ] as const satisfies readonly Field[];
 
