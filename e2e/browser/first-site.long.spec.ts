@@ -100,6 +100,7 @@ test("another service asks for fencing, and tests the device", async () => {
   await follow("New service");
   await field("What is it?").selectOption("Another service");
   await field("Which systemd unit?").fill("nginx");
+  await field("The service stores no data on the machine's disk").check();
   for (const node of pair) await field(node).check();
   await field("Which address?").fill("10.77.0.52");
   await submit("Next");

@@ -34,7 +34,9 @@ async function editFleet(edit: (file: Document) => void): Promise<void> {
 }
 
 export async function moveDatabase(): Promise<void> {
-  await type("bulkhead init\n", "2", pair.join(" "), witness, databaseAddress, "n", "yes");
+  const answers = ["2", pair.join(" "), witness, databaseAddress, "n", "yes"];
+  // The guide sets up the backups after the move.
+  await typed(`${guide.block("bulkhead init\n").trim()} --no-backup`, { answers });
   await waitForHealthyPair();
   const admit = `setsid --wait ${guide.block("createuser")}`;
   await sh(oldServer, admit, `${password}\n${password}\n`);

@@ -217,7 +217,7 @@ it("restores on new machines with only the repository and its key", async () => 
     enrollAsPrinted("client", witness, "witness"),
   ]);
   await waitUntilOnline([...secondPair, witness]);
-  await typed("bulkhead init", { answers: ["", "", "", address, "", "yes"] });
+  await typed("bulkhead init --no-backup", { answers: ["", "", "", address, "", "yes"] });
   await waitForHealthyPair();
   await typed("bulkhead secrets set backup-key --cluster data", { answers: [key] });
   await typed("bulkhead database backup sql --key-secret backup-key --yes || true");

@@ -26,7 +26,7 @@ async function expectOneMove(work: () => Promise<unknown>): Promise<void> {
 }
 
 it("init ends with a connection string that works", async () => {
-  uri = printed(await init("--database app"), /postgresql:\/\/\S+/);
+  uri = printed(await init("--database app --no-backup"), /postgresql:\/\/\S+/);
   expect(await sh("client", `psql -XqAt '${uri}' -c 'CREATE TABLE t AS SELECT 7' -c 'TABLE t'`)).toBe("7\n");
   await openShop();
 });

@@ -78,7 +78,7 @@ export function useMachines({ hasSecondPair = false, enrollsSecondPair = hasSeco
 }
 
 /** Accepts what `init` proposes, and returns its output. */
-export async function init(flags = ""): Promise<string> {
+export async function init(flags = "--no-backup"): Promise<string> {
   const answers = ["", "", vip, "y", "2", pair.join(" "), witness, address, "n", "yes"];
   const output = await typed(`bulkhead init ${flags}`, { answers });
   await waitForHealthyPair();

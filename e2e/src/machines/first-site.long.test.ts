@@ -112,9 +112,8 @@ it(`the manual's commands make a protected site on ${variant}`, async () => {
   for (const node of pair) expect(await sh(node, "pgrep -l postgres || true")).toBe("");
   log("The machines are enrolled");
   const answers = ["", "", vip, "", "", "", "", database, "", "yes"];
-  console.log(
-    await runOn(controller, `printf '%s\\n' '${answers.join("' '")}' | ${command(/^bulkhead init/)} 2>&1`),
-  );
+  const line = `${command(/^bulkhead init/)}${standIn ? " --no-backup" : ""}`;
+  console.log(await runOn(controller, `printf '%s\\n' '${answers.join("' '")}' | ${line} 2>&1`));
   await waitForHealthyPair();
   log("The site is protected");
   await createDatabase(await until("a primary", owner));
@@ -129,6 +128,9 @@ if (!standIn)
     const uri = (await runOn(controller, `${command(/ database create /)} 2>/dev/null`)).trim();
     expect(await sh("client", `psql -At '${uri}'`, "SELECT current_database()")).toBe("shop\n");
     expect(await sh("client", `psql -At '${uri}'`, "SHOW data_checksums")).toBe("on\n");
+    expect(await runOn(controller, command(/^bulkhead show /)), "after init").toContain(
+      "Restore test: passed",
+    );
     await runOn(controller, command(/ database backup /));
     await runOn(controller, command(/ alerts add /).replace(/https:\S+/, "http://127.0.0.1:9/"));
     expect(await runOn(controller, command(/^bulkhead show /))).toContain("Restore test: passed");

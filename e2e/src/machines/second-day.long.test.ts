@@ -86,7 +86,7 @@ it("init proposes two heartbeat paths, and its plan names the database's address
     enrollAs(witness, "witness"),
   ]);
   await waitUntilOnline(all);
-  const output = await typed("bulkhead init", {
+  const output = await typed("bulkhead init --no-backup", {
     answers: ["", "", vip, "", "", "", "", database, "", "yes"],
   });
   expect(output).toContain(`with sql at ${database}`);

@@ -16,6 +16,8 @@ export function addInit(program: Command, session: Session): void {
     .option("--shared-sessions", "the website's hosts share sessions, so a visitor need not stay on one host")
     .option("--database <name>", "create this user and database in a new PostgreSQL service, without asking")
     .option("--backup", "back up a new PostgreSQL service to its witness, without asking")
+    .option("--no-backup", "set up no backups; without a terminal, they are set up by default")
+    .option("--stateless", "another service keeps no data on its machine, so it can fail over without a disk")
     .option("--dry-run", "print the proposed fleet file instead of applying it", false)
     .action(async (options: InitOptions) => {
       const { init } = await import("./init/run.ts");

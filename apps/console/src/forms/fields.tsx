@@ -89,6 +89,7 @@ interface FormCheckboxProps<V extends FieldValues> {
 
 export function FormCheckbox<V extends FieldValues>({ name, label, help }: FormCheckboxProps<V>) {
   const { register } = useFormContext<V>();
+  const error = useFieldError(name);
   const id = useId();
   return (
     <div className="grid gap-1">
@@ -101,7 +102,7 @@ export function FormCheckbox<V extends FieldValues>({ name, label, help }: FormC
         />
         {label}
       </label>
-      <FieldNote id={`${id}-note`} help={help} />
+      <FieldNote id={`${id}-note`} help={help} error={error} />
     </div>
   );
 }

@@ -27,7 +27,7 @@ import { FormProvider, useForm, useFormContext, useWatch } from "react-hook-form
 import { ActionButton } from "../actions/action-button.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
 import { useTRPC, useTRPCClient } from "../api/trpc.ts";
-import { FieldRow, FormSelect, FormText } from "../forms/fields.tsx";
+import { FieldRow, FormCheckbox, FormSelect, FormText } from "../forms/fields.tsx";
 import { FormPage, useOpenedDraft } from "../forms/form-page.tsx";
 import { MachineCheckboxes, machineOptions } from "../forms/machine-pickers.tsx";
 import { useEdits } from "../forms/use-edits.tsx";
@@ -75,6 +75,7 @@ function valuesFor(site: Site, kind: ServiceKind): ServiceValues {
     url: "",
     sharesSessions: false,
     unit: "",
+    isStateless: false,
     fencing: "ipmi",
     device: {},
   };
@@ -153,7 +154,7 @@ function ServiceForm({ site }: { site: Site }): ReactNode {
 const machineHelp: Record<ServiceKind, string> = {
   website: "These machines share the clients. Your web server or proxy must be running on each machine.",
   postgresql: "Two machines. Each keeps a copy of the data on its own disk.",
-  other: "Two machines. One runs the service, and the other takes over. Its files are not copied.",
+  other: "Two machines. One runs the service, and the other takes over.",
 };
 
 function Questions({ site, trial }: { site: Site; trial: SiteTrial | null }): ReactNode {
@@ -179,6 +180,13 @@ function Questions({ site, trial }: { site: Site; trial: SiteTrial | null }): Re
           />
         ) : null}
       </FieldRow>
+      {kind === "other" ? (
+        <FormCheckbox<ServiceValues>
+          name="isStateless"
+          label="The service stores no data on the machine's disk"
+          help="Files are not copied to the other machine. A service with data needs a shared disk or DRBD, which you add in the draft."
+        />
+      ) : null}
       <MachineCheckboxes
         name="machines"
         label="Which machines?"

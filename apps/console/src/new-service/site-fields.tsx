@@ -3,12 +3,10 @@ import type { SiteTrial } from "@bulkhead/core/proposal";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import type { ReactNode } from "react";
-import { useFormContext } from "react-hook-form";
 import { FormCheckbox, FormText } from "../forms/fields.tsx";
 import type { ServiceValues } from "./values.ts";
 
 export function SiteFields({ trial }: { trial: SiteTrial | null }): ReactNode {
-  const url = useFormContext<ServiceValues>().watch("url");
   return (
     <>
       <FormText<ServiceValues>
@@ -28,13 +26,11 @@ export function SiteFields({ trial }: { trial: SiteTrial | null }): ReactNode {
           </Notice>
         ))}
       </div>
-      {url.trim() === "" ? null : (
-        <FormCheckbox<ServiceValues>
-          name="sharesSessions"
-          label="The hosts share sessions"
-          help="For example in a database or Redis. Otherwise, each visitor stays on one host."
-        />
-      )}
+      <FormCheckbox<ServiceValues>
+        name="sharesSessions"
+        label="The hosts share sessions"
+        help="For example in a database or Redis. Otherwise, each visitor stays on one host."
+      />
     </>
   );
 }

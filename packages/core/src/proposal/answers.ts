@@ -19,10 +19,12 @@ export interface Answers {
   address: string;
   /** A website's URL as it was typed. Without one, each port gets a rule of its own. */
   url: string;
-  /** Any host can serve a visitor who is logged in. Used only with a URL. */
+  /** Any host can serve a visitor who is logged in. */
   sharesSessions: boolean;
   /** The systemd unit of another service. */
   unit: string;
+  /** Another service keeps nothing on its node's disk that it would miss after a failover. */
+  isStateless: boolean;
   /** Null for the watchdog alone, or if `needsFencing` is false. */
   fencing: FencingAnswers | null;
 }

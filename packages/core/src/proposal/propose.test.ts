@@ -46,6 +46,12 @@ it.each<[Answers["kind"], Partial<Answers>, Record<string, Partial<Survey>>, str
   ["postgresql", { machines: ["db-1", "DB-1"] }, {}, "machines: Choose two"],
   ["postgresql", { witness: "db-2" }, {}, "witness: Choose a third machine"],
   ["other", { unit: "a; reboot" }, {}, "unit: Enter the name"],
+  [
+    "other",
+    { unit: "redis-server", isStateless: false },
+    {},
+    "isStateless: redis-server would lose its data",
+  ],
   ["other", {}, {}, "fencing: Choose a fence device"],
   [
     "other",

@@ -122,7 +122,12 @@ function checkOthers(site: Site, answers: Answers, machines: readonly Machine[])
       message: `${formatList(names)} already run PostgreSQL. Create another database in it instead.`,
     };
   if (kind === "other" && !/^\w[\w@:.-]*$/.test(unit.trim()))
-    return { answer: "unit", message: "Enter the name of a systemd unit, such as redis-server." };
+    return { answer: "unit", message: "Enter the name of a systemd unit, such as memcached." };
+  if (kind === "other" && !answers.isStateless)
+    return {
+      answer: "isStateless",
+      message: `${unit.trim()} would lose its data in a failover, because files on a node's own disk are not copied. Keep that data on a shared disk or on DRBD, and add the group to the fleet file by hand.`,
+    };
   const problem = addressProblem(site, machines, answers.address);
   if (problem !== null) return { answer: "address", message: problem };
   const url = kind === "website" && answers.url.trim() !== "" ? readSiteUrl(answers.url) : null;
@@ -155,14 +160,14 @@ function freeName(stem: string, taken: readonly string[]): string {
   }
 }
 
-function rulesFor(site: Site, names: readonly string[]): [string, PlainMap][] {
+function rulesFor(site: Site, { names, sharesSessions }: Chosen): [string, PlainMap][] {
   const hasHomePage = names.every((name) => surveyOf(site, name)?.hasHomePage);
   return servedPorts(site, names).map((port) => [
     port === 80 ? "http" : port === 443 ? "https" : `port-${port}`,
     {
       ports: port,
       protocol: "tcp",
-      affinity: "none",
+      affinity: sharesSessions ? "none" : "single",
       unit: commonUnit(site, names, port),
       probe: port === 80 && hasHomePage ? { http: { path: "/" } } : undefined,
     },
@@ -185,7 +190,7 @@ function onlyJoins(present: PlainMap, address: string, hasUrl: boolean): boolean
  * to its address.
  */
 function withSecondAddress(site: Site, chosen: Chosen): PlainMap {
-  const { names, address, present, page } = chosen;
+  const { address, present, page } = chosen;
   const vips = listAt(present, "vips").map(addressOf);
   const cluster = { ...present, vips: [...listAt(present, "vips"), address] };
   const old = entriesAt(rulesOf(present));
@@ -194,7 +199,7 @@ function withSecondAddress(site: Site, chosen: Chosen): PlainMap {
   const prefix = freeName("site", page ? taken : ["site", ...taken]);
   const added: [string, PlainMap][] = page
     ? [[prefix, siteRule(site, chosen, page)]]
-    : rulesFor(site, names).map(([name, rule]) => [`${prefix}-${name}`, rule]);
+    : rulesFor(site, chosen).map(([name, rule]) => [`${prefix}-${name}`, rule]);
   const rules: [string, PlainMap][] = [
     ...old.map(([name, rule]): [string, PlainMap] => [
       name,
@@ -206,7 +211,7 @@ function withSecondAddress(site: Site, chosen: Chosen): PlainMap {
 }
 
 function withAddress(site: Site, chosen: Chosen): PlainMap {
-  const { machines, names, address, present, page } = chosen;
+  const { machines, address, present, page } = chosen;
   if ("hosts" in present) return withSecondAddress(site, chosen);
   const hosts = machines.map((machine, at): [string, PlainMap] => {
     const own = dedicatedAddress(machine, addressOf(address));
@@ -218,7 +223,7 @@ function withAddress(site: Site, chosen: Chosen): PlainMap {
     heartbeatTransport: "unicast",
     heartbeat: timersFor(machines).front.preset,
     hosts: Object.fromEntries(hosts),
-    rules: page ? { site: siteRule(site, chosen, page) } : Object.fromEntries(rulesFor(site, names)),
+    rules: page ? { site: siteRule(site, chosen, page) } : Object.fromEntries(rulesFor(site, chosen)),
   };
 }
 

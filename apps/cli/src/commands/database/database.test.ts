@@ -190,7 +190,7 @@ describe("backup", () => {
     expect([code, secret]).toEqual([0, { name: "backup-key-sql", cluster: "data" }]);
     expect((out + err).split(value)).toHaveLength(2);
     expect(JSON.parse(out).jobs).toMatchObject([{ id: "first" }, { id: "test" }]);
-    expect(valueAt(planned(), [...group, "backup"])).toMatchObject({ machine: "witness-1", maxAgeHours: 30 });
+    expect(valueAt(planned(), [...group, "backup"])).toMatchObject({ machine: "witness-1" });
     expect(planned()).toContain("# the third vote");
     expect(parseFleet(planned())).toHaveProperty("ok", true);
   });
@@ -353,10 +353,23 @@ describe("init", () => {
     views({ backup: proven });
   });
 
-  it("asks a script nothing new", async () => {
-    expect(await bulkhead("init", piped)).toMatchObject({ code: 0 });
-    expect(valueAt(planned(), [...group, "backup"])).toBeUndefined();
+  it.each([
+    ["init", "witness-1"],
+    ["init --no-backup", undefined],
+  ])("%s asks a script nothing new, and backs up to %s", async (line, machine) => {
+    expect(await bulkhead(line, piped)).toMatchObject({ code: 0 });
+    expect(valueAt(planned(), [...group, "backup", "machine"])).toBe(machine);
     expect(sent("databases.create")).toEqual([]);
+  });
+
+  it("proposes no other service to a script, unless it is stateless", async () => {
+    const other = "other\ndb-1 db-2\nwitness-1\nredis-server\n";
+    const [refused, stateless] = [await bulkhead("init", other), await bulkhead("init --stateless", other)];
+    expect(refused).toMatchObject({
+      code: 1,
+      err: expect.stringMatching(/--stateless[^]*would lose its data/),
+    });
+    expect(stateless.err).toContain("Which free address");
   });
 
   it("sets up backups in the same deployment, and ends with the connection string", async () => {

@@ -18,7 +18,7 @@ import type { Dialog } from "./dialog.ts";
 
 export interface DatabaseFlags {
   database?: string;
-  backup?: true;
+  backup?: boolean;
 }
 
 export interface NewDatabase extends DatabaseTarget {
@@ -66,7 +66,7 @@ export async function askAboutDatabases(
     const name = flags.database ?? (canAsk ? await askForName(dialog, target) : null);
     const machine = witnessOf(file, target);
     const question = `Back up ${idOf(target)} to ${machine} every night?`;
-    const wantsBackup = flags.backup ?? (canAsk && (await dialog.confirm(question, true)));
+    const wantsBackup = flags.backup ?? (!canAsk || (await dialog.confirm(question, true)));
     const key = wantsBackup ? await backupKeyFor(api, target) : null;
     if (key) file = withBackups(file, target, { machine, keySecret: key.name });
     databases.push({ ...target, name, key });

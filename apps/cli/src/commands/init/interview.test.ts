@@ -43,7 +43,10 @@ async function answer(typed: string[], { flags = {}, isTerminal = false, visits 
     },
   } as unknown as Api;
   const sites = new SiteQuestions(dialog, flags, isTerminal);
-  const { yaml } = await interview({ api, dialog, sites }, "version: 1\n");
+  const { yaml } = await interview(
+    { api, dialog, sites, canAsk: isTerminal, isStateless: false },
+    "version: 1\n",
+  );
   expect(typed).toEqual([]);
   return { asked, said, yaml };
 }
@@ -88,17 +91,25 @@ it("tries the URL again after a failure, and offers to replace a static page", a
 });
 
 it("proposes a rule for each port if the admin gives up on the URL", async () => {
-  const { yaml } = await answer(["", address, "shop.example.org", "none"], {
+  const { yaml } = await answer(["", address, "shop.example.org", "none", "n"], {
     isTerminal: true,
     visits: [{ status: 502 }],
   });
   expect(yaml).toBe((await answer(["", address])).yaml);
 });
 
+it("keeps a visitor on one host without a URL too, unless the hosts share sessions", async () => {
+  const affinities = async (typed, run) => new Set((await answer(typed, run)).yaml.match(/affinity: \w+/g));
+  expect(await affinities(["", address])).toEqual(new Set(["affinity: single"]));
+  expect(await affinities(["", address], { flags: { sharedSessions: true } })).toEqual(
+    new Set(["affinity: none"]),
+  );
+  expect(await affinities(["", address, "", "y"], { isTerminal: true })).toEqual(new Set(["affinity: none"]));
+});
+
 it.each<[SiteFlags, string]>([
   [{ siteUrl: ["ftp://shop"] }, "--site-url: The URL must start"],
   [{ siteUrl: [""] }, "--site-url: Enter a URL"],
-  [{ sharedSessions: true }, "needs --site-url"],
   [{ siteUrl: ["a.example.org", "b.example.org"] }, "Each --site-url needs a new website"],
 ])("refuses %j", async (flags, message) => {
   await expect(answer(["", address], { flags })).rejects.toThrow(message);

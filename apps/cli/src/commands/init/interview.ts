@@ -40,6 +40,9 @@ interface Tools {
   api: Api;
   dialog: Dialog;
   sites: SiteQuestions;
+  /** False for piped answers, whose order must not change. */
+  canAsk: boolean;
+  isStateless: boolean;
 }
 
 export async function interview(
@@ -68,15 +71,19 @@ export async function interview(
       );
   const secrets = [];
   do {
-    const { file, secret } = await askForService(tools, site);
+    const proposal = await askForService(tools, site);
+    if (proposal === null) continue;
+    const { file, secret } = proposal;
     site = { ...site, file, machines: machinesOf(nodes, { draft: file, deployed }) };
     if (secret) secrets.push(secret);
   } while (await dialog.confirm("\nAdd another service?", likelyKind(site) !== undefined));
+  if (site.file === deployed) throw new Failure("No service was added. Nothing was applied.");
   tools.sites.finish();
   return { yaml: withFleetData(yaml, site.file), secrets };
 }
 
-async function askForService(tools: Tools, site: Site): Promise<Proposal> {
+/** Null if the service cannot be proposed. */
+async function askForService(tools: Tools, site: Site): Promise<Proposal | null> {
   const { api, dialog, sites } = tools;
   const kind = await dialog.choose("What is it?", serviceKinds, likelyKind(site));
   const suggested: Answers = {
@@ -86,6 +93,7 @@ async function askForService(tools: Tools, site: Site): Promise<Proposal> {
     url: "",
     sharesSessions: false,
     unit: "",
+    isStateless: tools.isStateless,
     fencing: null,
   };
   const answers = { ...suggested };
@@ -107,6 +115,7 @@ async function askForService(tools: Tools, site: Site): Promise<Proposal> {
     if (trial) sites.show(trial);
     if ("answer" in result && asked.has(result.answer)) {
       dialog.object(result.message);
+      if (result.answer === "isStateless") return null;
       // A rejected answer must not become the default, except for a URL, whose server the admin may fix.
       if (result.answer !== "url") Object.assign(answers, { [result.answer]: suggested[result.answer] });
       next = result.answer;
@@ -114,8 +123,8 @@ async function askForService(tools: Tools, site: Site): Promise<Proposal> {
     else if ("answer" in result) next = result.answer;
     else if (needsFencing(site, answers) && !asked.has("fencing")) next = "fencing";
     else if (kind === "website" && !asked.has("url")) next = "url";
-    else if (!trial) return result;
-    else if (await sites.wantsOtherPage(trial)) next = "url";
+    else if (kind !== "website") return result;
+    else if (trial && (await sites.wantsOtherPage(trial))) next = "url";
     else {
       const final = proposeService({ ...site, surveys }, { ...answers, ...(await sites.sessions()) });
       if ("file" in final) return final;
@@ -143,6 +152,12 @@ const questions: Record<Objection["answer"], Question> = {
   unit: async ({ dialog }) => ({
     unit: await dialog.ask("Which systemd unit? It must be installed and disabled on both."),
   }),
+  async isStateless({ dialog, canAsk }, _, { unit }) {
+    if (canAsk)
+      return { isStateless: !(await dialog.confirm(`Does ${unit} store data on the machine's disk?`, true)) };
+    dialog.say(`If ${unit} stores no data on the machine's disk, pass --stateless.`);
+    return {};
+  },
   address: async ({ dialog }, site, { machines }) => ({
     address: await dialog.ask(
       `${subnetHint(machinesNamed(site.machines, machines))}\nWhich free address should clients connect to?`,

@@ -21,6 +21,7 @@ import { interview } from "./interview.ts";
 import { type SiteFlags, SiteQuestions } from "./sites.ts";
 
 export interface InitOptions extends DatabaseFlags, SiteFlags {
+  stateless?: true;
   dryRun: boolean;
 }
 
@@ -29,8 +30,8 @@ export async function init(session: Session, dialog: Dialog, options: InitOption
   const sites = new SiteQuestions(dialog, options, isInteractive());
   const api = session.api();
   const current = await api.intent.current.query();
-  const { yaml: proposed, secrets } = await interview({ api, dialog, sites }, current.yaml);
-  const tools = { api, dialog, canAsk: isInteractive() };
+  const tools = { api, dialog, sites, canAsk: isInteractive(), isStateless: options.stateless ?? false };
+  const { yaml: proposed, secrets } = await interview(tools, current.yaml);
   const { yaml, databases } = await askAboutDatabases(tools, { deployed: current.yaml, proposed }, options);
   const keys = databases.flatMap(({ key }) => key ?? []);
   const keySecrets = keys.flatMap(secretsOfKey);

@@ -23,8 +23,6 @@ export class SiteQuestions {
   constructor(dialog: Dialog, { siteUrl: url = [], sharedSessions }: SiteFlags, canAsk: boolean) {
     for (const read of url.map(readSiteUrl))
       if ("problem" in read) throw usageError(`--site-url: ${read.problem}`);
-    if (sharedSessions && url.length === 0 && !canAsk)
-      throw usageError("--shared-sessions needs --site-url.");
     this.#dialog = dialog;
     this.#unusedUrls = [...url];
     this.#sharesSessions = sharedSessions ?? false;

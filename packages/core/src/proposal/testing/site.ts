@@ -72,7 +72,8 @@ export function answersFor(kind: Answers["kind"]): Answers {
     address,
     url: "",
     sharesSessions: false,
-    unit: "redis-server",
+    unit: "memcached",
+    isStateless: true,
     fencing: null,
   };
 }
