@@ -1,7 +1,14 @@
 /** `bulkhead alerts`: manages and tests contact points. Options are generated from each kind's fields. */
 
 import type { ContactTest, ContactView } from "@bulkhead/api";
-import { type ContactField, type ContactKind, contactKinds, fieldsOf } from "@bulkhead/core/contacts";
+import {
+  type ContactField,
+  type ContactKind,
+  contactKinds,
+  fieldsOf,
+  getsIncidents,
+  subjectsOf,
+} from "@bulkhead/core/contacts";
 import { inSentence, shellWord } from "@bulkhead/core/fleet";
 import { readLimited } from "@bulkhead/runtime/user-input";
 import { type Command, Option } from "commander";
@@ -39,9 +46,9 @@ function addKindCommands(alerts: Command, session: Session): void {
   for (const [kind, { text }] of Object.entries(contactKinds) as [ContactKind, { text: string }][]) {
     const command = add.command(kind).description(text).argument("<name>");
     for (const field of fieldsOf(kind)) command.addOption(fieldOption(field));
-    command
-      .option("--errors-only", "do not send warnings", false)
-      .action(async (name: string, { errorsOnly, ...options }: RawOptions & { errorsOnly: boolean }) => {
+    if (getsIncidents({ kind })) command.option("--errors-only", "do not send warnings", false);
+    command.action(
+      async (name: string, { errorsOnly, ...options }: RawOptions & { errorsOnly?: boolean }) => {
         const settings = Object.fromEntries(
           fieldsOf(kind).flatMap((field) => readFieldValue(field, options)),
         );
@@ -49,11 +56,12 @@ function addKindCommands(alerts: Command, session: Session): void {
         const contact = await session.api().alerts.setContact.mutate({ name, kind, least, settings });
         print(session.json(), contact, () =>
           [
-            `${name} will be notified of incidents. To test it, run: bulkhead alerts test ${shellWord(name)}`,
+            `${name} will ${getsIncidents(contact) ? "be notified of incidents" : "get a request every minute"}. To test it, run: bulkhead alerts test ${shellWord(name)}`,
             ...warningLines(contact),
           ].join("\n"),
         );
-      });
+      },
+    );
   }
 }
 
@@ -88,7 +96,7 @@ function listText(contacts: readonly ContactView[]): string {
     name,
     kind,
     settings["to"] ?? "(secret)",
-    least === "error" ? "errors" : "errors and warnings",
+    subjectsOf({ kind, least }),
     failing ? `failing since ${timeText(failing.since)}: ${failing.why}` : "ready",
   ]);
   return [

@@ -7,6 +7,7 @@ import {
   contactKinds,
   fieldProblem,
   fieldsOf,
+  getsIncidents,
 } from "@bulkhead/core/contacts";
 import { render } from "@bulkhead/core/fleet";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
@@ -77,14 +78,16 @@ function ContactForm({ before, onClose }: { before: Contact | null; onClose: () 
             </option>
           ))}
         </SelectField>
-        <SelectField
-          label="Notify on"
-          value={least}
-          onChange={(event) => setLeast(event.target.value === "error" ? "error" : "warn")}
-        >
-          <option value="warn">errors and warnings</option>
-          <option value="error">errors</option>
-        </SelectField>
+        {getsIncidents({ kind }) ? (
+          <SelectField
+            label="Notify on"
+            value={least}
+            onChange={(event) => setLeast(event.target.value === "error" ? "error" : "warn")}
+          >
+            <option value="warn">errors and warnings</option>
+            <option value="error">errors</option>
+          </SelectField>
+        ) : null}
       </div>
       <TextField
         label="Name"

@@ -1,5 +1,5 @@
 /** Lists contact points with their delivery status, and sends test messages. */
-import { contactKinds } from "@bulkhead/core/contacts";
+import { contactKinds, subjectsOf } from "@bulkhead/core/contacts";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
@@ -41,7 +41,7 @@ export function Contacts() {
     },
     {
       header: "Notify on",
-      cell: ({ least }) => (least === "error" ? "errors" : "errors and warnings"),
+      cell: subjectsOf,
     },
     { header: "State", cell: (contact) => <ContactState contact={contact} /> },
     {

@@ -163,6 +163,21 @@ export const contactKinds = {
     ],
     repeatMs: 60_000,
   },
+  deadman: {
+    title: "Dead man's switch",
+    text: "Gets a request every minute instead of incidents, so that its service can alert you when the controller has failed.",
+    fields: [
+      // Whoever has the URL can hide a failure.
+      {
+        ...url,
+        title: "Ping URL",
+        help: "The URL of a check that expects regular requests.",
+        isSecret: true,
+      },
+      bearer,
+      authority,
+    ],
+  },
 } as const satisfies Record<string, ContactKindRow>;
 
 export type ContactKind = keyof typeof contactKinds;
@@ -172,5 +187,16 @@ export const contactKindIds = Object.keys(contactKinds) as [ContactKind, ...Cont
 /** Returns null if notifications of this kind are not repeated. */
 export const repeatMsOf = (kind: ContactKind): number | null =>
   (contactKinds[kind] as ContactKindRow).repeatMs ?? null;
+
+/** How often a dead man's switch gets its request. */
+export const signalPeriodMs = 60_000;
+
+export const getsIncidents = ({ kind }: { kind: ContactKind }): boolean => kind !== "deadman";
+
+/** What a contact point is notified of, for a list. */
+export function subjectsOf(contact: { kind: ContactKind; least: "error" | "warn" }): string {
+  if (!getsIncidents(contact)) return "a failed controller";
+  return contact.least === "error" ? "errors" : "errors and warnings";
+}
 
 export const fieldsOf = (kind: ContactKind): readonly ContactField[] => contactKinds[kind].fields;

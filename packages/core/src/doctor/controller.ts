@@ -11,6 +11,8 @@ export interface ControllerReadiness {
   place: Place;
   /** `untested`: no test notification was sent since its settings last changed. */
   contacts: readonly { name: string; state: "works" | "fails" | "untested" }[];
+  /** Another service alerts when the controller's requests stop. */
+  hasDeadMansSwitch: boolean;
   lastBackupAt: number | null;
   /** The last backup that the package has written to the controller's own disk. It doesn't count as `lastBackupAt`. */
   lastNightlyBackupAt?: number | null;
@@ -77,8 +79,8 @@ const say = defineMessages({
   }),
   "no-standby": () => ({
     message: withoutStandby,
-    evidence: ["There is no standby controller."],
-    fix: "Add a standby controller, or monitor /readyz from another machine.",
+    evidence: ["There is no standby controller, and no working dead man's switch."],
+    fix: "Add a dead man's switch with bulkhead alerts add deadman, or add a standby controller.",
   }),
   "standbys-unready": (standbys: ControllerReadiness["standbys"]) => ({
     message: withoutStandby,
@@ -124,8 +126,9 @@ function databaseRisk({ place, database }: ControllerReadiness): Risk | null {
   return createRisk("database-unverified", { place, severity }, say("database-unverified", database));
 }
 
-function standbyRisk({ place, standbys }: ControllerReadiness): Risk | null {
-  if (standbys.length === 0) return createRisk("single-controller", { place }, say("no-standby"));
+function standbyRisk({ place, standbys, hasDeadMansSwitch }: ControllerReadiness): Risk | null {
+  if (standbys.length === 0)
+    return hasDeadMansSwitch ? null : createRisk("single-controller", { place }, say("no-standby"));
   if (standbys.some(({ obstacle }) => obstacle === null)) return null;
   return createRisk("single-controller", { place, severity: "warn" }, say("standbys-unready", standbys));
 }

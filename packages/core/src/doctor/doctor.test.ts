@@ -107,11 +107,14 @@ it.each<[Partial<ControllerReadiness>, string]>([
   [{ lastBackupAt: null, lastNightlyBackupAt: now - 8 * dayMs }, "warning no-recent-backup"],
   [{ lastBackupAt: null }, "serious no-recent-backup"],
   [{ database: { sslmode: "require", verifies: "nothing" } }, "serious database-unverified"],
+  [{ standbys: [] }, "note single-controller"],
+  [{ standbys: [], hasDeadMansSwitch: true }, ""],
   [{ standbys: [{ url: "b", obstacle: "It is offline." }] }, "warning single-controller"],
 ])("judges a controller with %j", (change, expected) => {
   const facts: ControllerReadiness = {
     place: { kind: "controller", name: "a" },
     contacts: [{ name: "duty", state: "works" }],
+    hasDeadMansSwitch: false,
     lastBackupAt: now,
     database: { sslmode: "prefer", verifies: "local" },
     standbys: [{ url: "b", obstacle: null }],

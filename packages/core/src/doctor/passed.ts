@@ -18,7 +18,7 @@ const checks: readonly [string, readonly Place["kind"][], ...ProblemCode[]][] = 
   ["Automatic updates cannot restart a cluster.", tiers, "unattended-upgrades"],
   ["A contact point works.", ["controller"], "no-alert-contact", "contact-failing"],
   ["The controller has a recent backup.", ["controller"], "no-recent-backup"],
-  ["There is a standby controller.", ["controller"], "single-controller"],
+  ["A failure of the controller would be noticed.", ["controller"], "single-controller"],
 ];
 
 /** A check has not passed if its risk was accepted, or if something in its scope could not be checked. */

@@ -45,10 +45,11 @@ export function contactWrites(client: Client, cipher: Cipher) {
   };
 }
 
-/** Ensures that every contact point has a notice for every open incident. */
+/** Ensures that every contact point, except a dead man's switch, has a notice for every open incident. */
 export async function openNotices(client: Client): Promise<void> {
   await client.$executeRaw`insert into "Notice" ("incidentId", "contact", "told")
-    select i."id", c."name", '[]' from "Incident" i cross join "ContactPoint" c where i."endedAt" is null
+    select i."id", c."name", '[]' from "Incident" i cross join "ContactPoint" c
+    where i."endedAt" is null and c."kind" <> 'deadman'
     on conflict ("incidentId", "contact") do update set "isOver" = false where "Notice"."isOver"`;
 }
 

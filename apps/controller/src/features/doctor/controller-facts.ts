@@ -1,5 +1,6 @@
 /** Collects the facts about the controller itself. It sends no test notification. */
 import type { ContactView, ControllerView } from "@bulkhead/api";
+import { getsIncidents } from "@bulkhead/core/contacts";
 import type { ControllerReadiness } from "@bulkhead/core/doctor";
 import { formatList } from "@bulkhead/core/fleet";
 import { lastBackupSetting, lastNightlyBackupSetting, serverVerification } from "@bulkhead/db";
@@ -8,11 +9,13 @@ import type { Sources } from "./sources.ts";
 
 export async function controllerFacts(sources: Sources): Promise<ControllerReadiness> {
   const { db, databaseUrl, notifications, controllers } = sources;
+  const { contacts } = notifications.notifier;
   return {
     place: controllerPlace(),
     contacts: await Promise.all(
-      notifications.notifier.contacts.map((contact) => contactState(sources, contact)),
+      contacts.filter(getsIncidents).map((contact) => contactState(sources, contact)),
     ),
+    hasDeadMansSwitch: contacts.some((contact) => !getsIncidents(contact) && contact.failing === null),
     lastBackupAt: Number(await db.settings.get(lastBackupSetting)) || null,
     lastNightlyBackupAt: Number(await db.settings.get(lastNightlyBackupSetting)) || null,
     database: serverVerification(databaseUrl),

@@ -8,6 +8,7 @@ import type { ContactView } from "@bulkhead/api";
 import {
   type Contact,
   digestOf,
+  getsIncidents,
   type IncidentUpdate,
   isPaused,
   type MessageTimes,
@@ -20,6 +21,7 @@ import {
   type SentNotification,
   severityOf,
   shownSettings,
+  signalPeriodMs,
   signingSecretWarning,
   testIncident,
   withMessageAt,
@@ -30,7 +32,7 @@ import type { Db, NoticeRow } from "@bulkhead/db";
 import { type Clock, createSerialQueue, type Logger, type SerialQueue } from "@bulkhead/runtime";
 import { Refused } from "../../base/outbound/post.ts";
 import { RetryingSender } from "../../base/outbound/retrying-sender.ts";
-import { digestSenders, type Notification, sendNotification } from "./send.ts";
+import { digestSenders, type Notification, sendNotification, sendSignal } from "./send.ts";
 
 /** A notification is dropped this long after its incident ended, because it is no longer useful. */
 const staleMs = 3 * 24 * 3_600_000;
@@ -56,7 +58,7 @@ interface ContactState {
   sending: SerialQueue;
   /** The value of the change counter when this contact point last had nothing left to send. */
   doneWith: number;
-  /** When the next notification has to be repeated, on the monotonic clock. */
+  /** When the next notification or a dead man's switch's request has to be repeated, on the monotonic clock. */
   nextRemindMs: number;
   messageTimes: MessageTimes;
   /** Failed attempts by incident ID. */
@@ -118,8 +120,10 @@ export class Notifier {
     const before = this.#close(this.#contacts.get(contact.name));
     const forward = async (signal: AbortSignal) => {
       await before;
-      if (point.doneWith !== this.#changeCount || clock.monotonicMs() >= point.nextRemindMs)
-        await this.#sendAll(point, signal);
+      const isDue = clock.monotonicMs() >= point.nextRemindMs;
+      if (!getsIncidents(contact)) {
+        if (isDue) await this.#signal(point, signal);
+      } else if (isDue || point.doneWith !== this.#changeCount) await this.#sendAll(point, signal);
     };
     const common = { what: "an incident", to: contact.name, url: contact.settings["to"] ?? "", clock, log };
     const point: ContactState = {
@@ -131,7 +135,7 @@ export class Notifier {
       }),
       sending: createSerialQueue(),
       doneWith: -1,
-      nextRemindMs: Number.POSITIVE_INFINITY,
+      nextRemindMs: 0,
       messageTimes: [],
       misses: new Map(),
     };
@@ -195,8 +199,15 @@ export class Notifier {
     await Promise.all([point?.outlet.close(), point?.fallback.close()]);
   }
 
+  async #signal(point: ContactState, signal: AbortSignal): Promise<void> {
+    const startedMs = this.#options.clock.monotonicMs();
+    await sendSignal(point.contact, signal);
+    point.nextRemindMs = startedMs + signalPeriodMs;
+  }
+
   /** One failure does not hold back the other incidents. */
   async #sendUnstored(point: ContactState, unstored: () => readonly Incident[]): Promise<void> {
+    if (!getsIncidents(point.contact)) return;
     const notices = (): Notice[] => unstored().map((incident) => ({ incident, told: [] }));
     if (notices().length === 0 || (await this.#sendDigest(point, notices))) return;
     const failures: unknown[] = [];

@@ -3,6 +3,7 @@ import type { Contact, ContactKind, IncidentUpdate, Message } from "@bulkhead/co
 import { alertmanager } from "./alertmanager.ts";
 import { slack, teams } from "./chat.ts";
 import { mail, sendMail } from "./mail.ts";
+import { postJson } from "./post-json.ts";
 import { webhook } from "./webhook.ts";
 
 export interface Notification extends IncidentUpdate {
@@ -26,7 +27,18 @@ export type Sender<T = Notification> = (
   signal: AbortSignal,
 ) => Promise<string>;
 
-const senders: Record<ContactKind, Sender> = { mail, webhook, slack, teams, alertmanager };
+/** Shows a dead man's switch that the controller is running. */
+export const sendSignal = (contact: Contact, signal: AbortSignal): Promise<string> =>
+  postJson(contact, { body: "{}" }, signal);
+
+const senders: Record<ContactKind, Sender> = {
+  mail,
+  webhook,
+  slack,
+  teams,
+  alertmanager,
+  deadman: (contact, _test, signal) => sendSignal(contact, signal),
+};
 
 /** Only for contact points that people read. Programs rely on one notification per incident. */
 export const digestSenders: Partial<Record<ContactKind, Sender<Digest>>> = { mail: sendMail, slack, teams };

@@ -234,7 +234,7 @@ export const riskCodes = {
     severity: "note",
     impact: "None. While the controller is down, nodes still fail over, but nobody is notified.",
     causes: "Only one controller runs.",
-    fix: "Add a standby controller, or monitor `/readyz` from another machine.",
+    fix: "Add a [dead man's switch](../guides/alerts.md#learn-of-a-failed-controller), or a standby controller.",
     incident: "never",
   },
   "not-checked": {
