@@ -192,7 +192,7 @@ describe.skipIf(!canRunPostgres)("a primary", () => {
     await node.ask("create", { name: "wiki", isForReplication: false }, "secret");
     await node.ask("create", { name: "copier", isForReplication: true }, "secret");
     await node.ask("create", { name: "mail", isForReplication: false }, "secret");
-    const login = (user, sql = "SELECT 1") =>
+    const login = (user: string, sql = "SELECT 1") =>
       node.sh(`psql -XAt postgresql://${user}:secret@127.0.0.1:${node.port}/mail -c '${sql}'`);
     await login("mail", "CREATE TEMPORARY TABLE drafts ()");
     await expect(login("wiki")).rejects.toThrow("CONNECT privilege");

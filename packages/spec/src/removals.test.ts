@@ -43,7 +43,7 @@ mscs:
             clients: [host all all 10.77.0.0/24 scram-sha-256, host all all 10.78.0.0/24 md5]
 `;
 
-function plan(yaml, parent) {
+function plan(yaml: string, parent: Parameters<typeof planFleet>[0]["parent"]) {
   const parsed = parseFleet(yaml);
   if (!parsed.ok) expect.fail(JSON.stringify(parsed.problems));
   const inventory = { ...sampleInventory(), secrets: [{ cluster: "data", id: "key@1" }] };
@@ -53,10 +53,10 @@ function plan(yaml, parent) {
 
 const parent = { hash: "h", plan: plan(deployed, null).plan };
 
-function removals(from, to) {
+function removals(from: string | RegExp, to: string) {
   const edited = deployed.replace(from, to);
   expect(edited).not.toBe(deployed);
-  return plan(edited, parent).endings;
+  return plan(edited, parent).endings ?? [];
 }
 
 it.each([
@@ -108,7 +108,7 @@ it("a pair that needs no witness can lose it, as a removal", () => {
     .replace(/ +backup:.*\n/, "")
     .replace(/ +db:\n[^]*/, "");
   const { endings } = plan(plain.replace(/ +witness:.*\n/, ""), { hash: "h", plan: plan(plain, null).plan });
-  expect(endings.map(({ what }) => what)).toEqual(['"witness" from data']);
+  expect(endings?.map(({ what }) => what)).toEqual(['"witness" from data']);
 });
 
 it("says what is missing, and its effect", () => {

@@ -138,7 +138,7 @@ describe("a report", () => {
 });
 
 describe("a program that repeats only the password", () => {
-  const report = (password) => ({ text: `login with ${password} as backup failed` });
+  const report = (password: string) => ({ text: `login with ${password} as backup failed` });
   const masked = { text: "login with ******** as backup failed" };
 
   it.each([

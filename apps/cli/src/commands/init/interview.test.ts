@@ -99,7 +99,8 @@ it("proposes a rule for each port if the admin gives up on the URL", async () =>
 });
 
 it("keeps a visitor on one host without a URL too, unless the hosts share sessions", async () => {
-  const affinities = async (typed, run) => new Set((await answer(typed, run)).yaml.match(/affinity: \w+/g));
+  const affinities = async (typed: string[], run?: Run) =>
+    new Set((await answer(typed, run)).yaml.match(/affinity: \w+/g));
   expect(await affinities(["", address])).toEqual(new Set(["affinity: single"]));
   expect(await affinities(["", address], { flags: { sharedSessions: true } })).toEqual(
     new Set(["affinity: none"]),

@@ -24,13 +24,13 @@ import type { Intent, Removal } from "../types.ts";
 
 /** Without these fields, Bulkhead uses a default that serves and protects as much. The same holds for numbers and parameters. */
 const preferences: readonly string[] = [
-  ...["interface", "internetName", "clusterMac", "replaces", "filterIcmp", "forwardLocal", "timing"],
-  ...["weights", "priorities", "failback", "preferredOwners", "possibleOwners", "retryAfterS"],
-  ...["retainSuspended", "persistentState", "keepSettings", "reloadOnDrain", "unit", "uses"],
-  ...["dependsOn", "startsAfter", "runsWith", "apartFrom", "antiAffinity", "quickMount", "cloneId"],
-  ...["args", "host", "serverName", "database", "sockets", "observers", "server", "options"],
-  ...["binDir", "dataDir", "config", "configFile", "tlsName", "willReindex", "leaveBehind"],
-];
+  ["interface", "internetName", "clusterMac", "replaces", "filterIcmp", "forwardLocal", "timing"],
+  ["weights", "priorities", "failback", "preferredOwners", "possibleOwners", "retryAfterS"],
+  ["retainSuspended", "persistentState", "keepSettings", "reloadOnDrain", "unit", "uses"],
+  ["dependsOn", "startsAfter", "runsWith", "apartFrom", "antiAffinity", "quickMount", "cloneId"],
+  ["args", "host", "serverName", "database", "sockets", "observers", "server", "options"],
+  ["binDir", "dataDir", "config", "configFile", "tlsName", "willReindex", "leaveBehind"],
+].flat();
 
 /** `removals.ts` reports the entries that these collections lose, with the effect on clients. */
 const reportedElsewhere = ["wlbs", "mscs", "vips", "hosts", "rules", "nodes", "groups", "resources"];
