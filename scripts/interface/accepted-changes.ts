@@ -23,4 +23,9 @@ export const acceptedChanges: readonly AcceptedChange[] = [
     reason: "mscs.agentForm shares its type with the fleet file's fields, and never returned this key.",
     changes: ["> later: removed"],
   },
+  {
+    reason:
+      "A daily backup could be eight days old without an alert. The default is still 192 for the admin's own tool.",
+    changes: ["backup > maxAgeHours: default changed from 192 to none"],
+  },
 ];

@@ -80,7 +80,8 @@ const say = defineMessages({
   "no-standby": () => ({
     message: withoutStandby,
     evidence: ["There is no standby controller, and no working dead man's switch."],
-    fix: "Add a dead man's switch with bulkhead alerts add deadman, or add a standby controller.",
+    fix: "Add a dead man's switch as a contact point, or add a standby controller.",
+    repair: { advice: null, actions: [{ kind: "show", what: "contacts", name: "" } as const] },
   }),
   "standbys-unready": (standbys: ControllerReadiness["standbys"]) => ({
     message: withoutStandby,

@@ -44,14 +44,14 @@ it("proposes the first site", () => {
           http:
             ports: 80
             protocol: tcp
-            affinity: none
+            affinity: single
             probe:
               http:
                 path: /
           https:
             ports: 443
             protocol: tcp
-            affinity: none
+            affinity: single
     mscs:
       data:
         nodes: [db-1, db-2]
