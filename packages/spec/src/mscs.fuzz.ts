@@ -105,12 +105,14 @@ function resource(type: ResourceType): fc.Arbitrary<Omit<MscsResource, "name">> 
 const backupFields = onlyFields(groupFields, "backup").flatMap(({ fields }): readonly Field[] => fields);
 const ownTool = ["command", "args", "user"];
 
-/** The backups that Bulkhead takes, which need a machine and a key. */
+/** The backups that Bulkhead takes, which need a machine and a key. Their age is never null in an intent. */
 const backup = objectOf(
   backupFields
     .filter(({ name }) => !ownTool.includes(name))
     .map((field) =>
-      ["machine", "encryptionKey"].includes(field.name) ? { ...field, isRequired: true } : field,
+      ["machine", "encryptionKey", "maxAgeHours"].includes(field.name)
+        ? { ...field, isRequired: true }
+        : field,
     ),
 ).map((own) => ({ ...readFields(onlyFields(backupFields, ...ownTool), {}), ...own }));
 
