@@ -40,7 +40,9 @@ it("gets a request at once and every minute, counts as no contact for incidents,
   advanceMonotonicClock(60_000);
   const contacts = async () => (await story.rig.query<Outputs["alerts"]["contacts"]>("alerts.contacts")).data;
   await eventually(async () => expect((await contacts())[0]?.failing?.why).toContain("404"));
-  expect(await risks()).toEqual(expect.arrayContaining(["single-controller", "contact-failing"]));
+  expect(await risks()).toContain("single-controller");
+  // Problems come from the snapshot, which the next tick renews.
+  await eventually(async () => expect(await risks()).toContain("contact-failing"));
   expect(JSON.stringify(await contacts())).not.toContain("invented-key");
   expect(new Set(requests)).toEqual(new Set(["POST /invented-key {}"]));
 });
