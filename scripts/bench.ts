@@ -156,7 +156,11 @@ async function benchKeepalived(rest: string[]): Promise<number> {
   parseArgumentsOrHelp({}, "Usage: npm run bench:keepalived\n", rest);
   if (!["/usr/sbin/keepalived", "/usr/bin/killall"].every((file) => existsSync(file)))
     throw new UserError("The benchmark needs keepalived and psmisc.", "Install them.", 3);
-  return await runOnTemporarySystem({ program: "e2e/src/keepalived/main.ts", args: [], startArguments: [] });
+  return await runOnTemporarySystem({
+    program: "e2e/src/keepalived/main.ts",
+    args: [],
+    startArguments: ["--pairs", "one"],
+  });
 }
 
 /** Runs a benchmark that starts its own PostgreSQL. */
@@ -224,7 +228,11 @@ async function benchTruth(rest: string[]): Promise<number> {
   // Reject an unknown name before the lab starts.
   if (only !== undefined && (await runProgram([benchProgram, "--list", ...selection])) !== 0) return 2;
   const args = ["--seed", seed, "--json", userPath(json), ...selection, ...(count ? ["--count", count] : [])];
-  return runOnTemporarySystem({ program: benchProgram, args, startArguments: ["--router"] });
+  return runOnTemporarySystem({
+    program: benchProgram,
+    args,
+    startArguments: ["--pairs", "one", "--router"],
+  });
 }
 
 function readWlbsOptions(tier: string | undefined, rest: string[]) {

@@ -53,7 +53,7 @@ async function main(): Promise<number> {
     return runOnTemporarySystem({
       program: "e2e/src/faults/main.ts",
       args: ["--rounds", rounds, ...common],
-      startArguments: ["--token-ms", tokenMs],
+      startArguments: ["--pairs", "one", "--token-ms", tokenMs],
     });
   return runOnTemporarySystem({
     program: "e2e/src/replicated-faults/main.ts",

@@ -37,7 +37,7 @@ export async function startOwnLab(...options: string[]): Promise<string> {
   const baseURL = `http://127.0.0.1:${port}`;
   const start = (...args: string[]) =>
     new Background(process.execPath, [...args, "--data", data, "--lifeline"], root);
-  const lab = start(labProgram, "up", "--no-fleet", ...options);
+  const lab = start(labProgram, "up", "--pairs", "one", "--no-fleet", ...options);
   running.push(
     lab,
     start("apps/controller/src/main.ts", "--port", port, "--public-url", "http://10.77.9.1:7700"),

@@ -18,7 +18,7 @@ export class OwnSystem {
   async start(): Promise<void> {
     mkdirSync(data, { recursive: true });
     await this.startController();
-    const lab = run("apps/lab/src/main.ts", ["up", "--token-ms", "3000"]);
+    const lab = run("apps/lab/src/main.ts", ["up", "--pairs", "one", "--token-ms", "3000"]);
     this.#lab = lab;
     for await (const line of createInterface({ input: lab.stdout ?? process.stdin })) {
       const { ready, problems } = JSON.parse(line) as { ready?: boolean; problems?: unknown[] };

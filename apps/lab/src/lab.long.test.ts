@@ -20,7 +20,7 @@ interface Lab {
 }
 
 async function startLab(data: string): Promise<Lab> {
-  const argv = [main, "up", "--data", data, "--no-fleet", "--lifeline"];
+  const argv = [main, "up", "--data", data, "--pairs", "one", "--no-fleet", "--lifeline"];
   const child = spawn(process.execPath, argv, { stdio: ["pipe", "pipe", "inherit"] });
   for await (const line of createInterface({ input: child.stdout })) {
     if (line.startsWith('{"ready"')) return { process: child, data };

@@ -33,7 +33,7 @@ beforeAll(async () => {
   await startController();
   mkdirSync(labData, { recursive: true });
   for (const name of ["controller.sock", "cli-token"]) symlinkSync(join(data, name), join(labData, name));
-  const args = ["up", "--data", labData, "--token-ms", "3000", "--lifeline"];
+  const args = ["up", "--data", labData, "--pairs", "one", "--token-ms", "3000", "--lifeline"];
   machines = new Background(process.execPath, [join(checkout, "apps/lab/src/main.ts"), ...args]);
   await machines.waitForLine('"ready":true');
   await waitUntilUp(["http"]);

@@ -58,7 +58,7 @@ describe(`an installed controller on ${suite}`, () => {
   beforeAll(async () => {
     file = await buildPackage();
     const system = await bareSystem(suite);
-    const args = ["up", "--data", labData, "--no-fleet", "--lifeline", "--system", system];
+    const args = ["up", "--data", labData, "--pairs", "one", "--no-fleet", "--lifeline", "--system", system];
     machines = new Background(process.execPath, [join(checkout, "apps/lab/src/main.ts"), ...args]);
     await machines.waitForLine('"ready":true');
     const all = [first, second, standby, ...hosts];

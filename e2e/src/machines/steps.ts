@@ -47,12 +47,12 @@ export async function startController(options = ""): Promise<Background> {
   return controller;
 }
 
-/** Starts the lab's machines without agents. */
+/** Starts the lab's machines without agents: those of `--pairs one`, unless `options` name others. */
 export function startMachines(...options: string[]): Background {
   // The machines reach the controller through the lab's management network.
   mkdirSync(labData, { recursive: true });
   symlinkSync(join(data, "controller.sock"), join(labData, "controller.sock"));
-  const args = ["up", "--data", labData, "--no-fleet", "--lifeline", ...options];
+  const args = ["up", "--data", labData, "--pairs", "one", "--no-fleet", "--lifeline", ...options];
   return new Background(process.execPath, [join(checkout, "apps/lab/src/main.ts"), ...args]);
 }
 

@@ -113,7 +113,19 @@ describe("the lab", () => {
   }
 
   it("starts healthy, and survives a fault", async () => {
-    const args = ["lab", "--data", data, "--port", port, "--token-ms", "3000", "--announce", "--lifeline"];
+    const args = [
+      "lab",
+      "--data",
+      data,
+      "--port",
+      port,
+      "--pairs",
+      "one",
+      "--token-ms",
+      "3000",
+      "--announce",
+      "--lifeline",
+    ];
     lab = new Background(command, args, work);
     expect(await lab.waitForLine('"lab":')).toContain('"lab":true');
     await waitForHealthyPair();
