@@ -40,6 +40,7 @@ version: 1
 wlbs:
   web:
     vips: [${vip}/24]
+    heartbeat: default
     hosts:
       web-1: { id: 1, interface: eth0, dedicatedIp: 10.77.0.1/24 }
       web-2: { id: 2, interface: eth0, dedicatedIp: 10.77.0.2/24 }

@@ -52,7 +52,7 @@ it("gives the replicated pair no shared disk", () => {
 it("gives every pair the requested token timeout", () => {
   const text = buildFleetFile({ ...parts, hasSecondPair: true, tokenMs: 3000 });
   expect(text.match(/^ {4}tokenMs: 3000$/gm)).toHaveLength(2);
-  expect(buildFleetFile(parts)).not.toContain("tokenMs");
+  expect(buildFleetFile(parts)).toContain("    tokenMs: 1000\n");
 });
 
 it("omits the parts that this machine cannot run", () => {

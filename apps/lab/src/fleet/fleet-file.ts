@@ -16,7 +16,7 @@ export interface FleetFileOptions {
   hasPooler?: boolean;
   /** PostgreSQL's bin directory. If several versions are installed, the pair must use the one that initialized the disk. */
   postgresPrograms: string | null;
-  /** Corosync token timeout of the pairs, in ms; null = the default. */
+  /** Corosync token timeout of the pairs, in ms. Null for the shortest, with which failovers take the least time. */
   tokenMs: number | null;
 }
 
@@ -29,7 +29,6 @@ export function buildFleetFile(parts: FleetFileOptions): string {
   const shared = parts.hasBroker ? pooled : pooled.replace(/^ {6}queue:\n(?: {8}.*\n)*/m, "");
   const pair = shared.replace(/^ {4}groups:\n[\s\S]*$/m, (groups) => parts.replicatedGroups ?? groups);
   const all = parts.hasSecondPair ? `${pair}${parts.secondPair}` : pair;
-  const timed =
-    parts.tokenMs === null ? all : all.replaceAll(/^( +)witness: .*$/gm, `$&\n$1tokenMs: ${parts.tokenMs}`);
+  const timed = all.replaceAll(/^( +)witness: .*$/gm, `$&\n$1tokenMs: ${parts.tokenMs ?? 1000}`);
   return timed.replaceAll("type: postgresql,", `type: postgresql, binDir: ${parts.postgresPrograms},`);
 }
