@@ -1,5 +1,5 @@
 /** Starts the controller from a checkout. An installed controller is started by `command/command.ts`. */
-import { readCommandLine } from "./server/options.ts";
+import { readCommandLine } from "./command/checkout-options.ts";
 import { runController } from "./server/run.ts";
 
 const { data, lifeline, ...options } = readCommandLine(process.argv, process.env);

@@ -1,5 +1,4 @@
 /** `bulkhead server` runs an installed controller. Its subcommands administer the controller locally. */
-import { hostname } from "node:os";
 import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
 import { StartupError } from "../base/startup-error.ts";
 import { runController } from "../server/run.ts";
@@ -85,17 +84,15 @@ function tlsOf({ certificate, certificateKey }: Pick<Settings, "certificate" | "
 
 function run(command: Command): void {
   const { address, port, data, database, logLevel, trustedProxies, ...settings } = settingsOf(command);
-  const tls = tlsOf(settings);
   switchToOwnerOf(data);
   runController({
     dataDir: data,
     host: address,
     port,
     databaseUrl: database,
-    // A certificate needs a host name, so TLS implies a public URL.
-    publicUrl: settings.publicUrl ?? (tls && new URL(`https://${hostname()}:${port}`).origin),
+    publicUrl: settings.publicUrl,
     peerUrl: settings.peerUrl,
-    tls,
+    tls: tlsOf(settings),
     trustedProxies,
     logLevel,
     hasLifeline: command.getOptionValue("lifeline") === true,

@@ -25,7 +25,7 @@ export interface Settings {
   data: string;
   /** Null uses the embedded PostgreSQL. */
   database: string | null;
-  /** `own` or a file path. Null disables TLS. */
+  /** `own` or a file path. Null leaves the choice to `withDefaultTls`. */
   certificate: string | null;
   certificateKey: string | null;
   trustedProxies: string[];

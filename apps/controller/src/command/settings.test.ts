@@ -53,18 +53,9 @@ it("lets an option go before the environment, and that before the file", () => {
   expect(read(whole, options, env)).toMatchObject({ data: "/srv/option", port: 1 });
 });
 
-it.each([
-  ["address: 0.0.0.0", "own"],
-  ['address: "::"', "own"],
-  ["address: 192.0.2.10\npublicUrl: https://bulkhead.example.org", "own"],
-  ["address: 127.example.org", "own"],
-  ["address: 127.0.0.2", null],
-  ['address: "[::1]"', null],
-  ["address: localhost", null],
-  ["address: 0.0.0.0\ntrustedProxies: 192.0.2.9", null],
-  ["address: 0.0.0.0\npublicUrl: http://192.0.2.10:7700", null],
-])("with %j, the certificate is %s", (text, certificate) => {
-  expect(read(text).certificate).toBe(certificate);
+it("reads an IPv6 address with or without brackets", () => {
+  expect(read('address: "[::1]"').address).toBe("::1");
+  expect(read('address: "::"').address).toBe("::");
 });
 
 describe("refuses what cannot be meant, with its line and a fix", () => {

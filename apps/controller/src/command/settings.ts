@@ -4,7 +4,6 @@
  */
 
 import { dirname, resolve } from "node:path";
-import { isLoopbackHost } from "@bulkhead/core/fleet";
 import { readLimited } from "@bulkhead/runtime/user-input";
 import { readSettings, type Setting } from "@bulkhead/spec";
 import { defaultDataDir, systemConfigFile } from "../base/paths.ts";
@@ -50,13 +49,7 @@ export function settingsFrom({ file, options, env }: Sources): Settings {
   for (const [name, value] of entries(options))
     put(settings, { name, value, shown: fields[name].option.split(" ")[0] }, { ...here, where: "" });
   checkCombinations(settings);
-  return needsOwnCertificate(settings) ? { ...settings, certificate: "own" } : settings;
-}
-
-/** Passwords cross a network in clear text only if the admin has asked for HTTP, or a proxy encrypts them. */
-function needsOwnCertificate({ address, certificate, trustedProxies, publicUrl }: Settings): boolean {
-  const isChosen = certificate !== null || trustedProxies.length > 0 || publicUrl?.startsWith("http:");
-  return !isChosen && !isLoopbackHost({ host: address });
+  return settings;
 }
 
 /** Rejects settings that are valid individually but not in combination. */

@@ -8,6 +8,7 @@ import { createLogger, type Logger, systemClock } from "@bulkhead/runtime";
 import { StartupError } from "../base/startup-error.ts";
 import { type Controller, type ControllerOptions, startController } from "./controller.ts";
 import type { DatabaseLoss } from "./database.ts";
+import { withDefaultTls } from "./default-tls.ts";
 
 /** A graceful shutdown takes well under a second, so after this long it is hung. */
 const stopWithinMs = 20_000;
@@ -46,7 +47,7 @@ export function runController({ hasLifeline, logLevel, onReady, ...options }: Ru
 
   async function start(): Promise<Controller> {
     controller = await startController({
-      ...options,
+      ...withDefaultTls(options),
       clock: systemClock,
       log,
       onDatabaseLost,

@@ -1,6 +1,7 @@
 /** The controller's command line in a checkout. Prefer BULKHEAD_DATABASE_URL for a URL that contains a password. */
 import { resolve } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
+import { fields, InvalidSetting } from "./setting-fields.ts";
 
 export interface CommandLine {
   data: string;
@@ -8,6 +9,7 @@ export interface CommandLine {
   host: string;
   databaseUrl: string | null;
   publicUrl: string | null;
+  trustedProxies: string[];
   lifeline: boolean;
   logLevel: string;
 }
@@ -21,6 +23,7 @@ export function readCommandLine(argv: readonly string[], env: NodeJS.ProcessEnv)
     .option("--host <address>", "address to listen on", "127.0.0.1")
     .option("--database-url <url>", "PostgreSQL to use instead of the embedded one; or BULKHEAD_DATABASE_URL")
     .option("--public-url <url>", "URL at which browsers and nodes reach this controller", urlOption)
+    .option(fields.trustedProxies.option, fields.trustedProxies.help, proxiesOption, [])
     .option("--lifeline", "exit when standard input closes", false)
     .option("--log-level <level>", "debug, info, warn or error", "info")
     .parse([...argv]);
@@ -30,6 +33,7 @@ export function readCommandLine(argv: readonly string[], env: NodeJS.ProcessEnv)
     host: string;
     databaseUrl?: string;
     publicUrl?: string;
+    trustedProxies: string[];
     lifeline: boolean;
     logLevel: string;
   }>();
@@ -46,6 +50,14 @@ function portOption(text: string): number {
   if (!/^\d{1,5}$/.test(text) || port > 65_535)
     throw new InvalidArgumentError("Use a number from 0 to 65535.");
   return port;
+}
+
+function proxiesOption(text: string): string[] {
+  try {
+    return fields.trustedProxies.read(text, process.cwd());
+  } catch (error) {
+    throw error instanceof InvalidSetting ? new InvalidArgumentError(error.fix) : error;
+  }
 }
 
 function urlOption(text: string): string {
