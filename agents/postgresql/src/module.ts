@@ -6,6 +6,7 @@ import type { DatabaseRequest, MscsPolicy } from "@bulkhead/core/mscs";
 import { resolveSecrets } from "@bulkhead/core/secrets";
 import { parseDatabaseRequest } from "@bulkhead/protocol";
 import { type AppliedPolicy, createSerialQueue, type DatabaseModule } from "@bulkhead/runtime";
+import { readChecksumWork } from "./activity/checksums.ts";
 import { readServerLog } from "./activity/server-log.ts";
 import { readSessionState, StatusReader } from "./activity/status.ts";
 import { answerBackupRequest, applyRepositories } from "./backup-requests.ts";
@@ -27,6 +28,7 @@ import {
   requireDatabase,
   requireSource,
 } from "./server/database.ts";
+import { stateDirectoryOf } from "./server/layout.ts";
 import type { Machine } from "./server/machine.ts";
 
 type CheckRequest = Extract<DatabaseRequest, { ask: "check" }>;
@@ -95,6 +97,10 @@ export function createDatabaseModule(machine: Machine): DatabaseModule {
       }
       case "restartReplica":
         return requests.restartReplica(targetOf(request)).then(() => ({}));
+      case "enableChecksums":
+        return requests.restartReplica(targetOf(request), "checksums").then(() => ({}));
+      case "checksums":
+        return readChecksumWork(stateDirectoryOf(targetOf(request).id));
       case "cutOver":
         return requests.cutOver(targetOf(request)).then(() => ({}));
       case "sessionState":

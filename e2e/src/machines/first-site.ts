@@ -46,7 +46,13 @@ export async function prepareMachine(node: string, suite: string): Promise<void>
 
 export async function prepareServers(): Promise<void> {
   await Promise.all(front.map(setUpWebServer));
-  for (const step of [/install (--\S+ )+postgresql$/, /disable postgresql/, /pg_hba/])
+  const install = [
+    /^mkdir .*createcluster/,
+    /initdb_options/,
+    /install (--\S+ )+postgresql$/,
+    /^rm .*createcluster/,
+  ];
+  for (const step of [...install, /disable postgresql/, /pg_hba/])
     await Promise.all(pair.map((node) => expectSuccess(runInTerminal(node, command(step)))));
 }
 

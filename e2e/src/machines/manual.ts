@@ -17,7 +17,7 @@ export interface Placeholders {
 
 /** The programs that start a command. Other code spans are names or files. */
 const programs =
-  /^(npm|npx|cp|curl|apt-get|systemctl|echo|printf|runuser|psql|ansible-playbook|bulkhead|bulkhead-agent) /;
+  /^(npm|npx|cp|mkdir|rm|curl|apt-get|systemctl|echo|printf|runuser|psql|ansible-playbook|bulkhead|bulkhead-agent) /;
 
 const pages = [
   "getting-started/install",

@@ -97,6 +97,7 @@ describe(`the path to production on fresh machines ${suite}`, () => {
     expect(services.match(/^\S+\/\S+/gm)?.sort()).toEqual(["data/sql", "web/http"]);
     expect(await sh("client", `curl -fsS http://${vip}/whoami`)).toMatch(/^web-[12]/);
     await createDatabase(primary);
+    expect(await asClient("SHOW data_checksums")).toBe("on");
     await asClient("CREATE TABLE orders (id serial)");
     expect(await addRow()).toBe("1");
     for (const node of all) await sh(node, command(/^bulkhead-agent firewall/));

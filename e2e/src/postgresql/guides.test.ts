@@ -1,8 +1,17 @@
-/** Follows docs/guides/pgbackrest.md and docs/guides/postgresql-upgrade.md, with Debian's pgBackRest and cluster tools. */
+/** Follows the guides to data checksums, to pgBackRest and to major upgrades, with Debian's pgBackRest and cluster tools. */
 import { expect, it } from "vitest";
-import { keptData, nodes, protectedPair, sh, sql } from "../replicated/pair.ts";
-import { inNode } from "../system.ts";
-import { createClusters, cutPrimaryPower, deployDatabase, execute, move } from "./cluster.ts";
+import {
+  keptData,
+  nextWrite,
+  nodes,
+  patience,
+  protectedPair,
+  sh,
+  sql,
+  whileWriting,
+} from "../replicated/pair.ts";
+import { bulkhead, inNode, lab } from "../system.ts";
+import { command, createClusters, cutPrimaryPower, deployDatabase, execute, move } from "./cluster.ts";
 import {
   backupGuide,
   copyDirectory,
@@ -17,6 +26,54 @@ import { installPrograms, isMissing, onBoth, packagedVersion } from "./programs.
 
 const packaged = debian(packagedVersion);
 const notes = (node: string) => sql(node, "SELECT string_agg(note, ', ' ORDER BY note) FROM notes");
+
+it("enables checksums with one move and no lost row, through a restart of the agent and a power loss", async () => {
+  const program = `${packaged.prefix}/bin/pg_checksums`;
+  const doctor = async () => (await bulkhead("doctor", "data")).stdout.replaceAll(/\s+/g, " ");
+  const timeline = (node: string) => sql(node, "SELECT left(pg_walfile_name(pg_current_wal_lsn()), 8)::int");
+  const directories = () => onBoth(`stat -c %i ${packaged.dataDir}`);
+  await createClusters({
+    ...packaged,
+    create: `${packaged.create}${packagedVersion < 18 ? "" : " --no-data-checksums"}`,
+  });
+  await execute("db-1", "CREATE TABLE notes AS SELECT 'row ' || n AS note FROM generate_series(1, 100000) n");
+  await deployDatabase();
+  expect(await doctor()).toMatch(/no data checksums on db-1 and db-2.*bulkhead database checksums data\/sql/);
+  const before = { directories: await directories(), timeline: Number(await timeline("db-1")) };
+
+  // Until db-2 reboots, its pg_checksums gets no further than the first megabyte of a table.
+  const halfway = `#!/bin/sh
+[ ! -e /run/halfway ] || { prlimit --fsize=1048576 --core=0 ${program}.real "$@"; exec sleep 601; }
+exec ${program}.real "$@"`;
+  await sh(
+    "db-2",
+    `mv ${program} ${program}.real; cat >${program} <<'END'\n${halfway}\nEND
+    chmod 755 ${program}; sync; touch /run/halfway`,
+  );
+  await whileWriting(async () => {
+    const job = bulkhead("database", "checksums", "sql");
+    const sleeper = () => sh("db-2", "pgrep -u postgres -xf 'sleep 601' || true");
+    await expect.poll(sleeper, patience).not.toBe("");
+    const pid = await sleeper();
+    await sh("db-2", "systemctl restart bulkhead-agent");
+    await nextWrite();
+    expect(await sleeper()).toBe(pid);
+    await lab({ verb: "kill", node: "db-2" });
+    const { code, stdout, stderr } = await job;
+    expect(code, `${stdout}${stderr}`).toBe(0);
+    expect(stdout).toContain("data/sql has data checksums on both nodes, and runs on db-2.");
+  });
+  expect(await protectedPair()).toEqual({ primary: "db-2", replica: "db-1" });
+  expect(Number(await timeline("db-2"))).toBe(before.timeline + 1);
+  expect(await directories()).toEqual(before.directories);
+  for (const node of nodes)
+    expect(await sql(node, "SHOW data_checksums; SELECT count(*) FROM notes")).toBe("on\n100000");
+  expect(await doctor()).not.toContain("checksums");
+  await command("mscs", "offline", "data/sql", "--yes");
+  for (const output of await onBoth(`${program} --check ${packaged.dataDir}`))
+    expect(output).toMatch(/Bad checksums: +0/);
+  await command("mscs", "online", "data/sql");
+});
 
 it("restores to a point in time, and then loses no row in a power loss", async ({ skip }) => {
   skip(isMissing("pgbackrest"), "pgBackRest is missing");

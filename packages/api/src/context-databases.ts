@@ -114,6 +114,7 @@ export interface DatabasesContext {
     request: DatabaseTarget & { name: string; isForReplication: boolean },
   ): Outcome<CreatedDatabase>;
   restart(actor: Actor, target: DatabaseTarget): StartedJob;
+  enableChecksums(actor: Actor, target: DatabaseTarget): StartedJob;
 }
 
 export interface DatabaseJobsContext {

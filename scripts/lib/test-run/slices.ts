@@ -327,7 +327,7 @@ export const slices: readonly Part[] = [
     names: "a replica whose|commits continue|options",
   }),
   slice("postgresql-versions", "Every version of PostgreSQL", { ...postgresqlLab, files: ["versions"] }),
-  slice("postgresql-guides", "The guides to backups and major upgrades", {
+  slice("postgresql-guides", "The guides to checksums, backups and major upgrades", {
     ...postgresqlLab,
     files: ["guides"],
     programs: { pgbackrest: "pgbackrest" },

@@ -28,14 +28,14 @@ is_retry_due() {
   forget_retry
 }
 
-# The job has its own session, because Pacemaker kills the process group of an action that times out. It and
+# start_job [TASK]: the job has its own session, because Pacemaker kills the process group of an action that times out. It and
 # its programs inherit a lock, so there is never a second one.
 start_job() {
   forget copying
   {
     # A job whose process ID cannot be stored could never be stopped.
     flock -n 9 && remember job none || return
-    setsid "$0" rejoin </dev/null >/dev/null 2>&1 &
+    setsid "$0" rejoin "$@" </dev/null >/dev/null 2>&1 &
     remember job $!
   } 9>"$state/job.lock"
 }

@@ -6,7 +6,7 @@ primary_connection=''
 # Why the primary refused an ordinary connection.
 refusal=''
 # What the primary has said about itself, and what follows for this node.
-system='' timeline='' checkpoint_timeline='' slot_status='' oldest_segment=''
+system='' checksums='' timeline='' checkpoint_timeline='' slot_status='' oldest_segment=''
 history=unknown is_detached=''
 
 # give_up MESSAGE [ADVICE]: ends the job. It is started again after a few seconds, so the message stays until its cause is gone.
@@ -44,6 +44,7 @@ ask_through() {
 
 rejoin() {
   observe
+  [ "$job_task" != checksums ] || enable_checksums
   ! is_following || follow_source
   [ "$peer_role" = primary ] || exit
   [ "$peer_major" = "$major" ] ||
@@ -51,12 +52,13 @@ rejoin() {
   name_connection
   # A login takes seconds on a busy primary, or with log_hostname and a dead name server. A lost network still ends it early.
   primary_connection="$connection connect_timeout=20"
-  ask_primary "SELECT system_identifier, ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int, timeline_id,
+  ask_primary "SELECT system_identifier, data_page_checksum_version,
+      ('x' || left(pg_walfile_name(pg_current_wal_lsn()), 8))::bit(32)::int, timeline_id,
       coalesce((SELECT wal_status FROM pg_replication_slots WHERE slot_name = '$slot'), 'missing'),
       (SELECT min(substr(file, 9) COLLATE \"C\") FROM pg_ls_dir('pg_wal', true, false) AS file WHERE file ~ '^[0-9A-F]{24}\$')
-    FROM pg_control_system(), pg_control_checkpoint()" ||
+    FROM pg_control_system(), pg_control_init(), pg_control_checkpoint()" ||
     give_up "$me cannot connect to the primary on $peer: $(words). Allow TCP port $OCF_RESKEY_port between the nodes' heartbeat addresses${OCF_RESKEY_tls_ca_file:+, and check the certificate of $peer}."
-  read -r system timeline checkpoint_timeline slot_status oldest_segment <<END
+  read -r system checksums timeline checkpoint_timeline slot_status oldest_segment <<END
 $said
 END
   ! is_holder || keep_unarchived_wal
@@ -110,6 +112,9 @@ compare_timelines() {
     history=broken
   elif [ "$replayed" -le "$said" ]; then
     history=follows
+  elif [ "$checksums" != "$own_checksums" ]; then
+    # pg_rewind would take the primary's control file, and so declare checksums for pages that have none.
+    history=broken
   elif [ -z "$refusal" ]; then
     [ "$checkpoint_timeline" != "$timeline" ] || history=diverged
   elif [ "$OCF_RESKEY_strict" = yes ]; then

@@ -136,7 +136,7 @@ explain_wait() {
     mount_own_disk) need="$me has no usable copy of the database. If its disk is not mounted, mount it. Otherwise it needs $peer." ;;
     mount_peer_disk)
       mention_promotion "$peer had the newest data, but no longer has it. If its disk is not mounted, mount it. If that data is lost for good" ;;
-    create_database) need="Neither node has a database in $data. Create one with initdb on one of them." ;;
+    create_database) need="Neither node has a database in $data. Create one with initdb --data-checksums on one of them." ;;
     clear_directory) need="$data on $me is not empty, but holds no database. Correct dataDir in the fleet file, or move the files away." ;;
     promote_newer) offer_promotion "$peer has older data than $me, $restored. To continue with the data on $me" ;;
     promote_backup) offer_promotion "$data on $me is a standby or a backup, so it may be incomplete. To use it anyway" ;;

@@ -1,4 +1,4 @@
-# Takes the requests of `bulkhead mscs promote`, `recopy`, `move` and `restart`, and of `bulkhead database cutover`.
+# Takes the requests of `bulkhead mscs promote`, `recopy`, `move` and `restart`, and of `bulkhead database cutover` and `checksums`.
 # State files: chosen recopy restart since-chosen
 
 # A fault is reported once it has lasted this long, in hundredths of a second.
@@ -14,15 +14,16 @@ take_request() {
   case "$role:$request" in
     # This one is removed once its result has been reported.
     *:check) tolerance=0; recheck_settings; return ;;
-    standby:promote | standby:recopy | standby:restart | standby:cutover) ;;
+    standby:promote | standby:recopy | standby:restart | standby:cutover | standby:checksums) ;;
     # These were meant for a role that the node no longer has.
-    primary:restart | primary:cutover) remove_request; return ;;
+    primary:restart | primary:cutover | primary:checksums) remove_request; return ;;
     *) return ;;
   esac
   remove_request
   log_event "an admin has requested: $request"
   case "$request" in
     restart) remember_flag restart; recheck_settings; return ;;
+    checksums) recheck_settings; return ;;
     cutover) cut_over; return ;;
   esac
   if is_following; then

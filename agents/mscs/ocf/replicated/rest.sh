@@ -80,7 +80,7 @@ rest_if_settled() {
   [ "$outcome:${witness:-ready}" = eligible:ready ] || [ "$fact_mode:$outcome" = asynchronous:done ] || return 0
   [ -z "$need$risk$outage$silence$start_error$unusable$disk_fault$write_error$is_full$is_memory_full$is_unreported" ] || return 0
   case "$request" in
-    check | promote | recopy | restart | cutover) return 0 ;;
+    check | promote | recopy | restart | cutover | checksums) return 0 ;;
     # The primary does not look for a request in every check.
     unread) [ "$state/since-request" -nt "$pacemaker_log" ] || return 0 ;;
   esac

@@ -3,7 +3,7 @@
 
 server='' is_clean=no is_aborted=no wal_end='' children=''
 # From the control file.
-cluster_state='' own_system='' last_checkpoint='' wal_limits=''
+cluster_state='' own_system='' own_checksums='' last_checkpoint='' wal_limits=''
 
 # A query can show more than the processes and files do.
 set_server() { server=$1; }
@@ -54,12 +54,13 @@ has_aborted() {
 # $wal_limits: the last primary's values of $limit_names.
 read_control() {
   local key value
-  cluster_state='' own_system='' wal_limits=''
+  cluster_state='' own_system='' own_checksums='' wal_limits=''
   while IFS=: read -r key value; do
     value=${value#"${value%%[! ]*}"}
     case "$key" in
       'Database cluster state') cluster_state=$value ;;
       'Database system identifier') own_system=$value ;;
+      'Data page checksum version') own_checksums=$value ;;
       'Latest checkpoint location') last_checkpoint=$value ;;
       max_*' setting') wal_limits="$wal_limits $value" ;;
     esac

@@ -30,12 +30,14 @@ check_standby() {
     ! { is_our_server || [ -n "$disk_fault" ]; } || check_durability "$received"
     check_settings
     restart_if_asked
+    enable_checksums_if_asked
   fi
   poll_witness ''
   carry_out_rules standby
   [ "$outcome" != failed ] || { explain_failure; return "$error"; }
   [ "$outcome" != eligible ] || set_eligible yes
-  ! is_our_server || write_settings
+  # With the name of its new session, commits would wait again for a server that is about to stop.
+  ! is_our_server || is_enabling_checksums || write_settings
   is_holder || [ "$fact_grant" != none ] || use_archive
   if [ "$peer_role" = primary ]; then follow_primary; else await_primary; fi
   [ "$fact_startable" = yes ] || { set_eligible ''; explain_unstartable; }

@@ -38,6 +38,7 @@ SELECT jsonb_build_object(
   'version', split_part(current_setting('server_version'), ' ', 1),
   'isPrimary', NOT pg_is_in_recovery(),
   'startedAt', (extract(epoch FROM pg_postmaster_start_time()) * 1000)::bigint,
+  'hasChecksums', current_setting('data_checksums') = 'on',
   'databases', ARRAY(SELECT json_build_object('name', datname, 'owner', pg_get_userbyid(datdba)) FROM (${listed}) d),
   'connections', (SELECT count(*) FROM clients),
   'connectionLimit', current_setting('max_connections')::int - current_setting('superuser_reserved_connections')::int,

@@ -16,7 +16,7 @@ import type { DatabaseTask, Mark, TaskState } from "@bulkhead/core/mscs";
 import { execute } from "@bulkhead/runtime";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { answerBackupRequest, applyRepositories } from "../backup-requests.ts";
-import { canRunBackups, Site, stanza, target } from "../testing/backup-site.ts";
+import { canRunBackups, programs, Site, stanza, target } from "../testing/backup-site.ts";
 import { asOwner } from "./programs.ts";
 
 const done = expect.objectContaining({ state: "done" }) as TaskState;
@@ -239,6 +239,33 @@ describe.skipIf(!canRunBackups)("Bulkhead's backups", { timeout: 240_000 }, () =
     expect((await site.report()).text).toContain("damaged pages");
     const { backup } = await site.node.ask({ ask: "planRestore", ...target, at: null, isTrial: true });
     expect(stored("backup/*/*F").at(-2)).toContain(backup);
+  });
+
+  it("catches a changed byte in a row once checksums are enabled, also in a differential backup", async () => {
+    async function whileStopped(work: () => unknown): Promise<void> {
+      await site.control("stop");
+      await work();
+      await site.control("start");
+    }
+    const checksums = (option: string) =>
+      asOwner(execute, [`${programs}/pg_checksums`, option, site.node.data]);
+    await site.sql(
+      "DROP TABLE filler; CREATE TABLE prices AS SELECT 'price=100' AS label; VACUUM FREEZE prices",
+    );
+    const file = join(site.node.data, await site.sql("SELECT pg_relation_filepath('prices')"));
+    const change = (from: string, to: string) =>
+      whileStopped(() => writeFileSync(file, readFileSync(file, "latin1").replace(from, to), "latin1"));
+    await whileStopped(() => checksums("--disable"));
+    await change("price=100", "price=200");
+    expect([await backUp(), await test()]).toEqual([done, done]);
+    expect((await site.report()).text).not.toContain("damaged pages");
+
+    await whileStopped(() => checksums("--enable"));
+    expect([(await site.runTimer("diff")).code, await test()]).toEqual([0, done]);
+    await change("price=200", "price=900");
+    expect([(await site.runTimer("diff")).code, await test()]).toEqual([0, failed("invalid page")]);
+    await backUp();
+    expect((await site.report()).text).toContain("damaged pages");
   });
 
   it("leaves the peer an empty directory beside its previous data", async () => {

@@ -44,10 +44,11 @@ export class Requests {
     }
   }
 
-  async restartReplica(target: PairDatabase): Promise<void> {
+  /** With `checksums`, it gets data checksums while it is stopped. */
+  async restartReplica(target: PairDatabase, verb: "restart" | "checksums" = "restart"): Promise<void> {
     if (await this.#isPrimary(target))
       throw new Error(`${this.#machine.node} has the primary, so it was not restarted.`);
-    await this.#send(target, "restart");
+    await this.#send(target, verb);
   }
 
   /** Repeating it after the promotion changes nothing. */

@@ -35,6 +35,9 @@ export type Location = Installation & Pick<Layout, "config">;
 
 export const socketDirectory = "/run/postgresql";
 
+/** Where the resource agent of a replicated server keeps its state files. */
+export const stateDirectoryOf = (id: string): string => `/run/resource-agents/bulkhead-${id}.d`;
+
 /** Reads the resource agent's layout file, or its answer to `locate`. Null if it is incomplete. */
 export function parseLocation(text: string): Location | null {
   const [data, config, programs, major] = text.split("\n");
@@ -60,7 +63,7 @@ export async function layoutOf(resource: PostgresResource, id: string): Promise<
     const config = configFile || `${data}/postgresql.conf`;
     return { ...socket, data, config, programs: binDir ?? "/usr/bin", replicated: null };
   }
-  const location = parseLocation(await readTextOrEmpty(`/run/resource-agents/bulkhead-${id}.d/layout`));
+  const location = parseLocation(await readTextOrEmpty(`${stateDirectoryOf(id)}/layout`));
   if (location === null) return null;
   const { major, ...files } = location;
   const declared = `${declaredDirectory}/${id}/settings.conf`;

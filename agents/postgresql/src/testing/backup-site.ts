@@ -47,7 +47,7 @@ import { asOwner, configFile } from "../backups/programs.ts";
 import { readStanza } from "../backups/repository.ts";
 import { asPostgres, becomePostgres } from "../server/access.ts";
 
-const programs = dirname(globSync("/usr/lib/postgresql/*/bin/postgres").sort().at(-1) ?? "");
+export const programs: string = dirname(globSync("/usr/lib/postgresql/*/bin/postgres").sort().at(-1) ?? "");
 const major = programs.split("/")[4] ?? "";
 
 export const canRunBackups = process.getuid?.() === 0 && major !== "" && existsSync("/usr/bin/pgbackrest");

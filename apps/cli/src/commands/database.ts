@@ -9,12 +9,14 @@ import type { BackupOptions } from "./database/backup.ts";
 import { createDatabase } from "./database/create.ts";
 import { findDatabase, targetOf } from "./database/find.ts";
 import type { FollowOptions } from "./database/follow.ts";
-import { reportJob } from "./database/job.ts";
+import { askUnless, reportJob } from "./database/job.ts";
 import { cutOver, restore } from "./database/recover.ts";
 
 type AddVerb = (name: string, description: string) => Command;
 
 const skipQuestion = "do not ask for confirmation";
+const checksumEffect =
+  "Clients are disconnected once, when the database moves. It cannot fail over while each node in turn rewrites its data.";
 
 export function addDatabase(program: Command, session: Session): void {
   const database = program
@@ -29,6 +31,13 @@ export function addDatabase(program: Command, session: Session): void {
       const target = targetOf(await findDatabase(session, service));
       const created = await createDatabase(session, { ...target, name, isForReplication: replication });
       if (session.json()) print(true, created, String);
+    });
+  verb("checksums", "enable data checksums on both nodes, with one move")
+    .option("--yes", skipQuestion, false)
+    .action(async (service: string, { yes }: { yes: boolean }) => {
+      const target = targetOf(await findDatabase(session, service));
+      await askUnless(yes, checksumEffect);
+      await reportJob(session, await session.api().databases.enableChecksums.mutate(target));
     });
   addBackups(verb, session);
   addMoveIn(verb, session);

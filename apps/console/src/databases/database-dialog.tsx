@@ -12,6 +12,7 @@ const titles = {
   backUp: "Back up",
   testRestore: "Test the backup of",
   restart: "Restart",
+  enableChecksums: "Enable checksums for",
   restore: "Restore",
   follow: "Copy the source of",
   cutOver: "Cut over to",

@@ -48,6 +48,13 @@ const jobs = {
       harmless("The replica restarts first, and catches up before the move. No commit is lost."),
     ],
   },
+  enableChecksums: {
+    button: "Enable checksums",
+    lines: [
+      disruptive("Clients are disconnected once, when the database moves to the other node."),
+      disruptive("The database cannot fail over while each node in turn rewrites its data."),
+    ],
+  },
   follow: {
     button: "Copy the source",
     lines: [
@@ -67,7 +74,7 @@ export function DatabaseJobForm({
   const { databases } = useTRPCClient();
   const start = useMutation({
     mutationFn: () =>
-      verb === "restart" || verb === "follow"
+      verb === "restart" || verb === "enableChecksums" || verb === "follow"
         ? databases[verb].mutate(target)
         : databases.backUp.mutate({ ...target, testOnly: verb === "testRestore" }),
     onSettled: useRefreshJobs(),

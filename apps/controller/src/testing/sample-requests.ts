@@ -53,6 +53,7 @@ export const sampleRequests = (
   // The group has no replicated database.
   "databases.samples": [{ ...sql, from: 0 }, 403, 404],
   "databases.create": [{ ...sql, name: "app" }, 403, 404],
+  "databases.enableChecksums": [sql, 403, 404],
   "databases.restart": [sql, 403, 404],
   "databases.backUp": [sql, 403, 404],
   "databases.planRestore": [sql, 403, 404],

@@ -78,7 +78,7 @@ async function initializePostgres(dataDir: string, hasShop: boolean): Promise<vo
   if (postgresBin === null) throw new Error("PostgreSQL is not installed: apt-get install postgresql");
   await runOrThrow(["install", "-d", "-o", "postgres", "-g", "postgres", "-m", "0700", dataDir]);
   // Unmounting the file system afterward syncs it.
-  const initdb = `${postgresBin}/initdb -D ${dataDir} -U postgres -E UTF8 --locale=C --auth=trust --no-sync`;
+  const initdb = `${postgresBin}/initdb -D ${dataDir} -U postgres -E UTF8 --locale=C --auth=trust --data-checksums --no-sync`;
   await runOrThrow([...asPostgres, ...initdb.split(" ")]);
   await runOrThrow([...asPostgres, "tee", `${dataDir}/pg_hba.conf`], { input: hostRules });
   await runOrThrow([...asPostgres, "tee", "-a", `${dataDir}/postgresql.conf`], { input: settings });

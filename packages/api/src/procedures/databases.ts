@@ -44,6 +44,13 @@ export const databases = router({
     .input(target)
     .mutation(async ({ ctx, input }) => jobOf(ctx, unwrap(await ctx.databases.restart(ctx.actor, input)))),
 
+  /** Enables data checksums on the replica, moves the database to it, and then enables them on the other node. */
+  enableChecksums: needs("operate", "pair")
+    .input(target)
+    .mutation(async ({ ctx, input }) =>
+      jobOf(ctx, unwrap(await ctx.databases.enableChecksums(ctx.actor, input))),
+    ),
+
   /** Takes a backup. With `testOnly`, it restores the latest backup beside the repository instead. */
   backUp: needs("operate", "pair")
     .input(target.extend({ testOnly: z.boolean().default(false) }))

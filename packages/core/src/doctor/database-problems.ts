@@ -1,7 +1,8 @@
-/** The problems of a replicated database's declared settings, and of the source that it follows. */
+/** The problems of a replicated database's declared settings and of the source that it follows, and the risk of missing checksums. */
 import { fixTo, fixWith } from "../fixes/fix.ts";
 import { defineMessages, formatList, render, serviceId, withPeriod } from "../fleet/index.ts";
 import {
+  type Database,
   type DatabaseReading,
   type DatabaseStatus,
   type DeclaredDatabase,
@@ -11,6 +12,8 @@ import {
   type InstanceView,
 } from "../mscs/index.ts";
 import { createProblem, type Problem } from "../problems/index.ts";
+import { createRisk } from "./create.ts";
+import type { Risk } from "./risk.ts";
 
 interface Target {
   cluster: string;
@@ -30,6 +33,11 @@ const say = defineMessages({
     message: `${idOf(target)} does not use the fleet file's value of ${formatList([...new Set(overrides.map(({ name }) => name))])}.`,
     evidence: overrides.map(({ node, name, by }) => `${node}: ${name} is set by ${by}.`),
     fix: `Remove the setting from the fleet file, or run ${formatList(overrides.map(({ node, reset }) => `"${reset}" on ${node}`))}.`,
+  }),
+  "no-checksums": (target: Target, nodes: string[]) => ({
+    message: `${idOf(target)} has no data checksums on ${formatList(nodes)}, so a row that a disk has damaged is served and backed up unnoticed.`,
+    evidence: [],
+    ...fixTo("enable them with one move", { kind: "database", verb: "enableChecksums", ...target }),
   }),
   "following-interrupted": (target: Target, followers: InstanceView[]) => ({
     message: `${idOf(target)} receives no WAL from its source on ${formatList(followers.map(({ node }) => node))}.`,
@@ -73,6 +81,15 @@ export function databaseProblems({ cluster, database, readings, seen, isBusy }: 
     interrupted.length > 0 &&
       problem("following-interrupted", render(say("following-interrupted", target, interrupted))),
   ].filter((one) => one !== false);
+}
+
+/** A database that follows its source can get checksums only after the cutover. */
+export function checksumRisks({ pair, group }: Database, readings: readonly DatabaseReading[]): Risk[] {
+  const nodes = readings.filter(({ status }) => status.hasChecksums === false).map(({ node }) => node);
+  if (nodes.length === 0 || !readings.some(({ status }) => status.isPrimary)) return [];
+  const scope = { place: { kind: "mscs", name: pair.cluster }, service: group.name } as const;
+  const text = say("no-checksums", { cluster: pair.cluster, group: group.name }, nodes.toSorted());
+  return [createRisk("no-checksums", scope, text)];
 }
 
 /** Only `ALTER SYSTEM` is local to a node. A replica merely repeats the other overrides of its primary. */

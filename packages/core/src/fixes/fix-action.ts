@@ -37,6 +37,7 @@ const databaseSteps = {
   backUp: ["database backup", "Back up %", "operate"],
   testRestore: ["database test-restore", "Test the backup of %", "operate"],
   restart: ["restart", "Restart %", "operate"],
+  enableChecksums: ["database checksums", "Enable checksums for %", "operate"],
   follow: ["database follow", "Copy the source of % again", "deploy"],
   cutOver: ["database cutover", "Cut % over", "deploy"],
 } as const;

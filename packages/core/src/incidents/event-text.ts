@@ -51,6 +51,7 @@ const phrases = new Map<string, Phrase>(
     "database.follow": ["copy the source of % again", "started a new copy of the source of"],
     "database.cutover": ["cut % over", "started the cutover of"],
     "database.create": ["create a database user in", "created a database user in"],
+    "database.checksums": ["enable checksums for", "started to enable checksums for"],
     "database.restart": ["start a restart of", "started a restart of"],
     "deployment.apply": ["apply plan", "started deployment"],
     "job.cancel": ["cancel job", "canceled job"],

@@ -133,7 +133,7 @@ beforeEach(() => {
     "nodes.logs": () => ({ lines: [] }),
     "databases.planCutover": () => same,
   };
-  for (const verb of ["backUp", "restore", "follow", "cutOver", "restart"])
+  for (const verb of ["backUp", "restore", "follow", "cutOver", "restart", "enableChecksums"])
     answers[`databases.${verb}`] = () => job(verb);
   views({});
 });
@@ -335,6 +335,11 @@ it.each([
 ])("%s is a usage error", async (line, hint) => {
   expect(await bulkhead(line)).toMatchObject({ code: 2, err: expect.stringContaining(hint) });
   expect(sent("secrets.set")).toEqual([]);
+});
+
+it("checksums starts its job", async () => {
+  expect((await bulkhead("database checksums sql")).code).toBe(0);
+  expect(sent("databases.enableChecksums")).toEqual([target]);
 });
 
 it("restart and logs take a database's name", async () => {

@@ -50,8 +50,9 @@ export class RiskCollector {
       const policy = (place.kind === "wlbs" ? clusters : pairs).get(place.name);
       return { place, members: policy ? membersOf(policy) : [] };
     });
-    const [warnings, ...inspections] = await Promise.all([
+    const [warnings, databases, ...inspections] = await Promise.all([
       this.#warnings(caller, fresh),
+      Promise.all(targets.map(({ place }) => sources.postgresql.risks(place.name))),
       ...targets.map(({ place, members }) =>
         this.#inspections.get({ key: place.name, stamp: inspectionStamp(sources, members), fresh }, () =>
           inspectMembers(sources, members),
@@ -69,6 +70,7 @@ export class RiskCollector {
         ...liveRisks(fleet, members, tests),
         ...sources.postgresql.backups.proofRisks(place.name),
       ]),
+      ...databases.flat(),
       ...own,
     ];
     return {

@@ -24,7 +24,9 @@ export type Asked<Ask extends DatabaseRequest["ask"]> =
 const newerRequests: readonly DatabaseRequest["ask"][] = [
   "backupCheck",
   "backupStatus",
+  "checksums",
   "compare",
+  "enableChecksums",
   "planRestore",
   "restorable",
   "room",

@@ -1,6 +1,7 @@
 /** A replicated database through the API, with fake agents: its settings, restarts, status, source and backup machine. */
 import { X509Certificate } from "node:crypto";
 import type { DatabaseSamples, DatabaseView, DeploymentView, JobView, PlanView } from "@bulkhead/api";
+import type { Risk } from "@bulkhead/core/doctor";
 import { beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { eventually, startStory } from "../../testing/story.ts";
 import { passTime, skipWatchPeriods, useTimeTravel } from "../../testing/time-travel.ts";
@@ -224,6 +225,59 @@ describe("settings", () => {
       ),
     );
     pair.overrides = [];
+  });
+});
+
+describe("data checksums", () => {
+  const enable = () => story.rig.mutate<JobView>("databases.enableChecksums", sql);
+  async function risk() {
+    await passTime(story, 2_500);
+    const { data } = await story.rig.query<{ risks: Risk[] }>("doctor.report", {});
+    return data.risks.find(({ code }) => code === "no-checksums");
+  }
+
+  it("are named if they are missing, and a failure on the replica leaves the primary alone", async () => {
+    expect(await risk()).toBeUndefined();
+    pair.withoutChecksums.add("db-1").add("db-2");
+    expect(await risk()).toMatchObject({
+      repair: { actions: [{ kind: "database", verb: "enableChecksums", ...sql }] },
+    });
+    pair.checksumError = "could not read block 0";
+    expect(await finished((await enable()).data.id)).toMatchObject({
+      state: "failed",
+      message: expect.stringContaining(`on ${standby()}: could not read block 0.`),
+    });
+    expect(pair.events).toEqual([`checksums ${standby()}`]);
+    pair.checksumError = null;
+  });
+
+  it("take one move, through a power cut and a restart of the controller", async () => {
+    const [from, to] = [pair.primary, standby()];
+    pair.isHeld = true;
+    const { id } = (await enable()).data;
+    await eventually(() => expect(asked("enableChecksums")).toHaveLength(1));
+    pair.interruptChecksums();
+    await eventually(() => expect(asked("enableChecksums")).toHaveLength(2));
+    await Promise.all([...story.agents.values()].map((agent) => agent.disconnect()));
+    await story.rig.restart();
+    for (const agent of story.agents.values())
+      Object.assign(agent, { baseUrl: story.rig.controller.url }).connect();
+    await eventually(async () =>
+      expect(JSON.stringify(await story.rig.query("jobs.get", { id }))).toContain(`checksums on ${to}: 40 %`),
+    );
+    pair.release();
+    expect(await finished(id)).toMatchObject({ state: "done" });
+    expect(pair.events).toEqual([`checksums ${to}`, `checksums ${to}`, `move ${to}`, `checksums ${from}`]);
+    expect(await risk()).toBeUndefined();
+  });
+
+  it("change nothing a second time, and are refused in strict mode", async () => {
+    expect(await finished((await enable()).data.id)).toMatchObject({ state: "done" });
+    expect(pair.events).toEqual([]);
+    await story.rig.deploy(file("settings: { max_connections: 300 }, strict: true"));
+    const refused = await enable();
+    expect([refused.status, JSON.stringify(refused)]).toEqual([409, expect.stringContaining("strict mode")]);
+    await story.rig.deploy(withLimit(300));
   });
 });
 

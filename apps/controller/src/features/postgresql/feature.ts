@@ -2,7 +2,7 @@
  * Replicated PostgreSQL databases: their status, settings, backups, restores and move-in. `packages/core/src/mscs` decides, in its folders
  * `databases` and `backups`. See docs/internals/job-internals.md.
  */
-import { databaseProblems } from "@bulkhead/core/doctor";
+import { checksumRisks, databaseProblems, type Risk } from "@bulkhead/core/doctor";
 import type { Database } from "@bulkhead/core/mscs";
 import type { Problem } from "@bulkhead/core/problems";
 import type { Base, Feature } from "../../base/feature.ts";
@@ -27,6 +27,7 @@ import { Readings } from "./servers/readings.ts";
 import { DatabaseSampler } from "./servers/samples.ts";
 import { postgresqlServices } from "./service.ts";
 import { applySettings } from "./settings/apply-settings.ts";
+import { ChecksumJob } from "./settings/checksum-job.ts";
 import { checkDatabases } from "./settings/plan-check.ts";
 import { RestartJob } from "./settings/restart-job.ts";
 
@@ -43,6 +44,8 @@ interface Uses {
 
 export interface PostgresqlFeature extends Feature {
   backups: BackupMonitor;
+  /** For the readiness report. It asks the servers of this pair. */
+  risks(cluster: string): Promise<Risk[]>;
 }
 
 export async function startPostgresql(
@@ -72,7 +75,7 @@ export async function startPostgresql(
     mscs: commands.mscs,
     snapshots: status.snapshots,
   };
-  for (const Kind of [RestartJob, ReplacementJob, BackupJob]) runner.register(new Kind(context));
+  for (const Kind of [RestartJob, ChecksumJob, ReplacementJob, BackupJob]) runner.register(new Kind(context));
   deployments.applier.checkDatabases = async (plan) =>
     (await Promise.all([checkDatabases(context, plan), checkBackups(context, plan)])).flat();
   deployments.rollouts.applySettings = (change, work) => applySettings(context, change, work);
@@ -86,6 +89,7 @@ export async function startPostgresql(
   const services = postgresqlServices({ ...context, starter });
   return {
     backups,
+    risks: (cluster) => risksOf(context, cluster),
     services: () => services,
     tick() {
       backups.check();
@@ -98,6 +102,12 @@ export async function startPostgresql(
     ],
     stop: async () => sampler.close(),
   };
+}
+
+async function risksOf({ fleetCache, readings }: PostgresqlContext, cluster: string): Promise<Risk[]> {
+  const databases = deployedDatabases(fleetCache).filter(({ pair }) => pair.cluster === cluster);
+  await Promise.all(databases.map((database) => readings.read(database, 2_000)));
+  return databases.flatMap((database) => checksumRisks(database, readings.running(database)));
 }
 
 function problemsOf(context: PostgresqlContext, database: Database): Problem[] {

@@ -1,7 +1,7 @@
 /** The refusals of a plan's settings, of a restart and of a new database. */
 
 import { defineMessages, formatList, withPeriod } from "@bulkhead/core/fleet";
-import { shortHash } from "@bulkhead/core/format";
+import { duration, shortHash } from "@bulkhead/core/format";
 import type { LockHolder } from "../jobs/job-kind.ts";
 
 export const say = defineMessages({
@@ -25,6 +25,8 @@ export const say = defineMessages({
     reason: "It is offline or is following a source, or no node with quorum is reporting it.",
     fix: "Try again once it takes writes.",
   }),
+  "checksums-stalled": (ms: number) =>
+    `There was no progress for ${duration(ms)}. Fix the cause, and start the job again.`,
   "not-created": (id: string, name: string, { why, isUnknown }: { why: string; isUnknown: boolean }) => ({
     message: isUnknown
       ? `It is unknown whether ${name} was created in ${id}`

@@ -10,6 +10,7 @@ import { restore, showRestore } from "./replacement/restore-requests.ts";
 import { createDatabase } from "./servers/create.ts";
 import { readSamples } from "./servers/samples.ts";
 import { databaseView } from "./servers/view.ts";
+import { decideChecksums } from "./settings/checksum-job.ts";
 import { decideRestart } from "./settings/restart-job.ts";
 
 export function postgresqlServices(
@@ -36,6 +37,11 @@ export function postgresqlServices(
         on(target, (database) => {
           const request = { actor, database, verb: "restart" } as const;
           return starter.startRow(request, () => decideRestart(context, request));
+        }),
+      enableChecksums: (actor, target) =>
+        on(target, (database) => {
+          const request = { actor, database, verb: "checksums" } as const;
+          return starter.startRow(request, () => decideChecksums(context, request));
         }),
     },
     databaseJobs: {

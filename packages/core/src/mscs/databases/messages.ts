@@ -11,6 +11,9 @@ export const databaseRequest = z.discriminatedUnion("ask", [
   /** `policy` is the planned one. The source's password is sealed. */
   z.object({ ask: z.literal("check"), ...target, policy: mscsPolicy }),
   z.object({ ask: z.literal("restartReplica"), ...target }),
+  /** Both need agent level 2. The first stops the replica for it, and the second says how far that is. */
+  z.object({ ask: z.literal("enableChecksums"), ...target }),
+  z.object({ ask: z.literal("checksums"), ...target }),
   /** The new password is sealed. */
   z.object({ ask: z.literal("create"), ...target, name: word, isForReplication: z.boolean() }),
   z.object({ ask: z.literal("sessionState"), ...target }),
@@ -27,6 +30,8 @@ const status = z.object({
   version: name,
   isPrimary: z.boolean(),
   startedAt: time,
+  /** Data checksums. An agent of release 0.6.0 does not report them. */
+  hasChecksums: z.boolean().optional(),
   dataDir: longValue,
   disk: z.object({ bytes: count, freeBytes: count }),
   /** The 100 first by name. `bytes` is null if it took too long to read. */
@@ -76,6 +81,9 @@ export const databaseAnswers = {
   status,
   check: z.object({ findings: rows(finding) }),
   restartReplica: nothing,
+  enableChecksums: nothing,
+  /** `error` is that of the last attempt since the node has booted. */
+  checksums: z.object({ isRunning: z.boolean(), percent: count.nullable(), error: sentence.nullable() }),
   /** `loginError` is null if the new user could log in at the group's address. */
   create: z.object({ loginError: sentence.nullable() }),
   sessionState,

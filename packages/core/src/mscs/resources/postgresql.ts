@@ -22,7 +22,7 @@ export const postgresql = defineResourceType({
     {
       name: "dataDir",
       title: "Data directory",
-      help: "A directory on one of the group's disks, created by initdb and owned by postgres.",
+      help: "A directory on one of the group's disks, created by initdb --data-checksums and owned by postgres.",
       kind: "path",
       ...required,
     },

@@ -70,6 +70,15 @@ export const riskCodes = {
     fix: "Add the probe that the risk suggests.",
     incident: "never",
   },
+  "no-checksums": {
+    title: "A database has no data checksums",
+    severity: "warn",
+    impact:
+      "If a disk changes a byte in a row, clients get the wrong value, and the backup and its test pass.",
+    causes: "The database was created without them, or was moved in or restored from one that was.",
+    fix: "Run `bulkhead database checksums SERVICE`.",
+    incident: "never",
+  },
   "no-backup": {
     title: "A database has no known backup",
     severity: "error",

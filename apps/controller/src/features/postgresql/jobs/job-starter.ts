@@ -20,6 +20,7 @@ const requests = {
   follow: "copied from its source",
   cutover: "cut over",
   restart: "restarted",
+  checksums: "given checksums",
 };
 
 export interface JobRequest {
@@ -30,11 +31,12 @@ export interface JobRequest {
 
 export type Started = { id: string } | { refusals: Refusal[] };
 
-export function refusalsOf(
-  { database, verb }: Omit<JobRequest, "actor">,
-  why: FindingMessage,
-): { refusals: Refusal[] } {
-  return { refusals: [databaseJobRefusal(database.id, requests[verb], why)] };
+export function refusalOf({ database, verb }: Omit<JobRequest, "actor">, why: FindingMessage): Refusal {
+  return databaseJobRefusal(database.id, requests[verb], why);
+}
+
+export function refusalsOf(request: Omit<JobRequest, "actor">, why: FindingMessage): { refusals: Refusal[] } {
+  return { refusals: [refusalOf(request, why)] };
 }
 
 export function runningJobOn(

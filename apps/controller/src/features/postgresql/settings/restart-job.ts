@@ -2,6 +2,7 @@
 import { createRefusal, type Refusal, render, verbatim } from "@bulkhead/core/fleet";
 import {
   type Database,
+  type DatabaseOutcome,
   databaseObjects,
   isRestartable,
   peerOf,
@@ -34,18 +35,24 @@ interface StepData {
 
 const dataOf = ({ data }: JobStepRow): StepData => (data as StepData | null) ?? {};
 
-export function decideRestart(context: PostgresqlContext, { actor, database }: JobRequest): JobRow | Refusal {
+const plainRestart = { title: "Restart of", step: "Restart", input: { isRestart: true } };
+
+export function decideRestart(
+  context: PostgresqlContext,
+  { actor, database }: JobRequest,
+  { title, step, input }: { title: string; step: string; input: object } = plainRestart,
+): JobRow | Refusal {
   const { id, pair, nodes } = database;
   return (
     refuseRestart(context, database) ??
     newJob({
       kind: "database",
       subject: id,
-      title: `Restart of ${id}`,
+      title: `${title} ${id}`,
       by: actor.name,
       startedAt: context.clock.nowMs(),
-      input: { isRestart: true },
-      steps: [{ name: "Restart", clusters: [pair.cluster], nodes }],
+      input,
+      steps: [{ name: step, clusters: [pair.cluster], nodes }],
     })
   );
 }
@@ -61,12 +68,12 @@ function refuseRestart(context: PostgresqlContext, database: Database): Refusal 
 export class RestartJob implements JobKind {
   readonly name = "database";
   readonly locking = "up-front";
-  readonly cancelEffect =
+  readonly cancelEffect: string =
     "The database is not moved, unless its move has begun. A replica that is restarting starts again.";
-  readonly #context: PostgresqlContext;
+  protected readonly context: PostgresqlContext;
 
   constructor(context: PostgresqlContext) {
-    this.#context = context;
+    this.context = context;
   }
 
   owns({ input }: JobRow): boolean {
@@ -85,25 +92,25 @@ export class RestartJob implements JobKind {
   async conclude({ row }: Job, state: FinalState): Promise<Conclusion> {
     const message =
       state === "canceled" ? jobMessage("canceled", row.canceledBy) : verbatim(row.steps[0]?.message ?? "");
-    return conclusion(row, state, { message, at: this.#context.clock.nowMs() });
+    return conclusion(row, state, { message, at: this.context.clock.nowMs() });
+  }
+
+  protected carryOut(database: Database, work: DatabaseWork, _step: JobStepRow): Promise<DatabaseOutcome> {
+    return new RollingRestart(this.context, database, work).run(() => true);
   }
 
   async #restart(job: Job, step: JobStepRow): Promise<StepResult> {
     const { subject } = job.row;
-    const database = findDatabase(this.#context.fleetCache, subject);
+    const database = findDatabase(this.context.fleetCache, subject);
     if (!database) return { state: "failed", message: sayRestart("not-running", subject) };
     const save: DatabaseWork["save"] = ({ activity, ...rest }) =>
       job.updateStep(step, {
         data: { ...dataOf(step), ...rest, ...(activity && { activity: render(activity) }) },
       });
-    const restart = new RollingRestart(this.#context, database, {
-      job,
-      progress: dataOf(step).progress,
-      save,
-    });
-    const { result, ...rest } = await restart.run(() => true);
+    const work = { job, progress: dataOf(step).progress, save };
+    const { result, ...rest } = await this.carryOut(database, work, step);
     // The problems must not describe the servers from before.
-    await this.#context.readings.read(database);
+    await this.context.readings.read(database);
     return { state: result === "done" ? "done" : "failed", ...rest };
   }
 }

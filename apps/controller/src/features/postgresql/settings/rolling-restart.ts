@@ -62,14 +62,14 @@ export class RollingRestart {
   /** Restarts the servers for which `isDue` holds. If the primary is among them, all are restarted. Safe to repeat. */
   async run(isDue: (status: DatabaseStatus) => boolean): Promise<DatabaseOutcome> {
     const { id } = this.#database;
-    await this.#until(() => this.#isSteady(), limitsMs.steady);
+    await this.#until(() => this.isSteady(), limitsMs.steady);
     const progress = this.#work.progress ?? (await this.#begin(isDue));
     if ("result" in progress) return progress;
     const { move, startedAt } = progress;
     const hasMoved = move !== null && this.#primary() === move.to;
     const halt = hasMoved
       ? null
-      : ((await this.#restartAll(startedAt)) ?? (move && (await this.#move(move.to))));
+      : ((await this.#restartAll(startedAt)) ?? (move && (await this.move(move.to))));
     if (halt) return halt;
     const message = move
       ? sayRestart("restarted", id, move.to)
@@ -117,7 +117,7 @@ export class RollingRestart {
   async #begin(isDue: (status: DatabaseStatus) => boolean): Promise<RestartProgress | DatabaseOutcome> {
     const { id } = this.#database;
     const read = () => this.#context.readings.read(this.#database);
-    if (!this.#isSteady()) return blocked(sayRestart("not-running", id));
+    if (!this.isSteady()) return blocked(sayRestart("not-running", id));
     const servers = await read();
     const request = { id, primary: this.#primary(), isDue };
     const choice = chooseTakeover(request, servers);
@@ -152,7 +152,8 @@ export class RollingRestart {
     return last && blocked(sayRestart("cannot-move", database.id, last));
   }
 
-  #move(to: string): Promise<DatabaseOutcome | null> {
+  /** Waits until `to` can take over. Null once it has. */
+  move(to: string): Promise<DatabaseOutcome | null> {
     const { job } = this.#work;
     const { id } = this.#database;
     const request = {
@@ -193,7 +194,8 @@ export class RollingRestart {
     );
   }
 
-  #isSteady(): boolean {
+  /** The database runs, and no operation does. */
+  isSteady(): boolean {
     const isMoving = this.#operations().some(({ state }) => state === "running");
     return !isMoving && isRestartable(observe(this.#context, this.#database));
   }

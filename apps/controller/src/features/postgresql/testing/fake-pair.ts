@@ -39,6 +39,9 @@ export class FakePair {
   isHeld = false;
   /** The number of moves that are refused before one is accepted. */
   refusedMoves = 0;
+  readonly withoutChecksums: Set<string> = new Set();
+  /** pg_checksums fails with this message. */
+  checksumError: string | null = null;
   findings: PublishedFinding[] = [];
   overrides: DatabaseStatus["overrides"] = [];
   /** For example "restart db-2" and "move db-2". */
@@ -48,6 +51,9 @@ export class FakePair {
   readonly #servers = new Map<string, Server>();
   #acts: PairOperation[] = [];
   #waiting: FakeAgent | null = null;
+  /** The node that is writing checksums. It finishes at `release`, unless `isHeld` is false. */
+  #enabling: FakeAgent | null = null;
+  #lastChecksumError: string | null = null;
   #transactions = 0;
 
   constructor(agents: readonly FakeAgent[]) {
@@ -63,6 +69,15 @@ export class FakePair {
     this.isHeld = false;
     if (this.#waiting) this.#restart(this.#waiting);
     this.#waiting = null;
+    if (this.#enabling && this.checksumError === null) this.withoutChecksums.delete(this.#enabling.name);
+    this.#lastChecksumError = this.checksumError;
+    this.interruptChecksums();
+  }
+
+  /** The replica starts again, as after a power cut. */
+  interruptChecksums(): void {
+    if (this.#enabling) this.#start(this.#enabling);
+    this.#enabling = null;
   }
 
   report(): void {
@@ -105,6 +120,16 @@ export class FakePair {
       args["sealed"] && openSecrets(args["sealed"], agent.sealingKey, { node: agent.name, generation: 0 });
     const password = opened && opened.ok ? opened.value.named?.["password"] : undefined;
     this.requests.push({ node: agent.name, request, password });
+    const isRunning = this.#enabling === agent;
+    if (request.ask === "checksums")
+      return ok({ isRunning, percent: isRunning ? 40 : null, error: this.#lastChecksumError });
+    if (isRunning) return { code: "failed", message: "PostgreSQL is not running." };
+    if (request.ask === "enableChecksums") {
+      this.events.push(`checksums ${agent.name}`);
+      [this.#enabling, this.#lastChecksumError] = [agent, null];
+      if (!this.isHeld) this.release();
+      return ok({});
+    }
     if (request.ask === "status") return ok(this.#status(agent));
     if (request.ask === "check") return ok({ findings: this.findings });
     if (request.ask === "create") return ok({ loginError: null });
@@ -152,6 +177,7 @@ export class FakePair {
       version: "17.2",
       isPrimary,
       startedAt,
+      hasChecksums: !this.withoutChecksums.has(agent.name),
       dataDir: "/var/lib/postgresql/17/main",
       disk: { bytes: 1_000, freeBytes: 750 },
       databases: [
