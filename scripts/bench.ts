@@ -59,7 +59,7 @@ const usageController = `Usage: npm run bench:controller -- [options]
 
 const usageLab = `Usage: npm run bench:lab -- [options]
 
-  --pairs HOW       the lab's pairs, as for npm start (default one)
+  --pairs HOW       the lab's pairs, as for npm start, but one by default
   --help            show this help
 `;
 

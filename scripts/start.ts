@@ -5,9 +5,10 @@
  */
 import fs from "node:fs";
 import type { Child } from "./lib/child.ts";
-import { type ControllerInfo, checkPort, startController } from "./lib/controller.ts";
+import { checkPort, type RunningController, startController } from "./lib/controller.ts";
 import { Instance } from "./lib/instance.ts";
 import { cancelWork, interrupted, stopOnSignals } from "./lib/interrupt.ts";
+import { keepController } from "./lib/keep-controller.ts";
 import { confirmLabPackages, type LabCheck, type LabStart, startLab } from "./lib/lab.ts";
 import { readOptions, type StartOptions } from "./lib/options.ts";
 import { isInstalled } from "./lib/product.ts";
@@ -54,16 +55,18 @@ async function run(options: StartOptions, instance: Instance): Promise<void> {
   const { url, setupUrl } = site;
   const announcement: Announcement = { url, setupUrl, lab: lab.isUp && lab.problems.length === 0 };
   if (options.announce) console.log(JSON.stringify(announcement));
-  // The summary has already reported a lab that failed to start.
-  const watched = instance.children.filter(({ name }) => name !== "lab" || lab.isUp);
-  await Promise.race(watched.map(watchForExit));
+  // Without a lab, there is nothing to keep running.
+  if (!lab.isUp)
+    throw new UserError(`${await site.child.exitMessage()}\n`, `Full log: ${site.child.logFile}`);
+  for (const child of instance.children) if (child.name === "lab") void reportExit(child);
+  await keepController(site, options, instance);
 }
 
 /** Starts each step as soon as the steps that it needs are done. Rejects with the first failure. */
 async function startAll(
   options: StartOptions,
   instance: Instance,
-): Promise<[ControllerInfo, LabCheck & LabStart]> {
+): Promise<[RunningController, LabCheck & LabStart]> {
   // This may prompt, so it comes before any step.
   const installLabPackages = options.withLab
     ? await confirmLabPackages({ assumeYes: options.yes })
@@ -110,17 +113,12 @@ async function reset({ data, yes }: StartOptions): Promise<void> {
   await step(`Delete ${data}`, async () => removeData(data));
 }
 
-/** Rejects if the controller exits. If the lab exits, reports that and keeps waiting. */
-async function watchForExit(child: Child): Promise<void> {
-  const { code, signal } = await child.exited;
-  const how = `${`The ${child.name} exited unexpectedly (${code ?? signal}). ${child.tail()}`.trim()}\n`;
-  const log = `Full log: ${child.logFile}`;
-  if (child.name !== "lab") throw new UserError(how, log);
+async function reportExit(lab: Child): Promise<void> {
+  const message = await lab.exitMessage();
   if (!interrupted())
     print(
-      `\n${how}The console and the controller keep running. Restart Bulkhead to get the lab back. ${log}`,
+      `\n${message}\nThe console and the controller keep running. Restart Bulkhead to get the lab back. Full log: ${lab.logFile}`,
     );
-  await new Promise(() => {});
 }
 
 async function stopAll(instance: Instance): Promise<void> {

@@ -1,4 +1,4 @@
-# The lab's fleet file. The lab applies it once, when the fleet is still empty.
+# The fleet file of `npm start -- --pairs one`. The lab applies it once, when the fleet is still empty.
 version: 1
 wlbs:
   web:

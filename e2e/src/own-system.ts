@@ -1,6 +1,6 @@
 /**
- * A controller and a lab for one test file, started separately so that the test can kill the controller. Under `npm start`, that would
- * also stop the lab. BULKHEAD_DATA and BULKHEAD_URL must name a new directory and a free port.
+ * A controller and a lab for one test file, started separately so that the test can keep the controller down, which `npm start`
+ * would restart. BULKHEAD_DATA and BULKHEAD_URL must name a new directory and a free port.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";

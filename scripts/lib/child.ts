@@ -67,6 +67,12 @@ export class Child {
     await exitsWithin(this.exited, 5_000);
   }
 
+  /** Resolves after its exit, with a message about it. */
+  async exitMessage(): Promise<string> {
+    const { code, signal } = await this.exited;
+    return `The ${this.name} exited (${code ?? signal}). ${this.tail()}`.trim();
+  }
+
   /** The last plain-text lines of its log or, if there are none, its last logged warnings and errors. */
   tail(count = 6): string {
     const lines = fs.readFileSync(this.logFile).subarray(this.#logStart).toString().trim().split("\n");

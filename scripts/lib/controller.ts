@@ -53,14 +53,19 @@ export async function checkPort({ host, port }: StartOptions): Promise<void> {
   await new Promise((resolve) => server.close(resolve));
 }
 
-export async function startController(options: StartOptions, instance: Instance): Promise<ControllerInfo> {
+export interface RunningController extends ControllerInfo {
+  child: Child;
+}
+
+export async function startController(options: StartOptions, instance: Instance): Promise<RunningController> {
   return step("Start database and controller", async () => {
     const logs = path.join(options.data, "logs");
     fs.mkdirSync(logs, { recursive: true });
     const infoFile = path.join(options.data, "controller.json");
     fs.rmSync(infoFile, { force: true });
     const publicUrl = options.publicUrl === null ? [] : ["--public-url", options.publicUrl];
-    const listen = ["--host", options.host, "--port", String(options.port)];
+    const proxies = options.trustedProxies === null ? [] : ["--trusted-proxies", options.trustedProxies];
+    const listen = ["--host", options.host, "--port", String(options.port), ...proxies];
     const args = ["--data", options.data, ...listen, ...publicUrl, "--log-level", options.logLevel];
     const child = new Child({
       name: "controller",
@@ -76,7 +81,7 @@ export async function startController(options: StartOptions, instance: Instance)
     instance.adopt(child);
     const found = await waitUntilReady(child, infoFile);
     instance.announce(found.url);
-    return found;
+    return { ...found, child };
   });
 }
 
@@ -94,6 +99,7 @@ async function waitUntilReady(child: Child, file: string): Promise<ControllerInf
     }
     await pause(100);
   }
+  await child.stop();
   throw new UserError(
     `The controller was not ready after ${readyWithinMs / 1000} s.`,
     `Full log: ${child.logFile}`,

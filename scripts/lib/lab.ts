@@ -24,6 +24,8 @@ export interface LabCheck {
 
 export interface LabStart {
   isUp: boolean;
+  /** The `--pairs` that is running. */
+  pairs?: string | undefined;
   problems: string[];
   /** Why the lab is not running. */
   why: string | null;
@@ -32,6 +34,7 @@ export interface LabStart {
 /** A line of the lab's standard output. */
 interface LabEvent {
   ready?: boolean;
+  pairs?: string;
   problems?: string[];
   step?: string;
   state?: string;
@@ -92,7 +95,7 @@ export async function startLab(options: StartOptions, instance: Instance): Promi
   instance.adopt(child);
   const result = await Promise.race([isReady, child.exited.then(() => null)]);
   throwIfInterrupted();
-  if (result !== null) return { isUp: true, problems: result.problems ?? [], why: null };
+  if (result !== null) return { isUp: true, pairs: result.pairs, problems: result.problems ?? [], why: null };
   const at = last === "" ? "" : ` at "${last}"`;
   const why = `It exited while starting${at}: ${child.tail(3)}\nFull log: ${child.logFile}`;
   return { isUp: false, problems: [], why };
@@ -100,7 +103,8 @@ export async function startLab(options: StartOptions, instance: Instance): Promi
 
 function labOptions({ data, pairs, router, tokenMs }: StartOptions): string[] {
   const token = tokenMs === null ? [] : ["--token-ms", String(tokenMs)];
-  return ["--data", data, "--pairs", pairs, "--lifeline", ...token, ...(router ? ["--router"] : [])];
+  const fleet = pairs === null ? [] : ["--pairs", pairs];
+  return ["--data", data, ...fleet, "--lifeline", ...token, ...(router ? ["--router"] : [])];
 }
 
 function parseLine(line: string): LabEvent | null {

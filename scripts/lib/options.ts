@@ -9,18 +9,22 @@ import { print, UserError } from "./steps.ts";
 const usage = `Usage: ${startCommand} [options]
 
   --port N               port for the console and API (default 7700)
-  --host ADDRESS         address to listen on (default 127.0.0.1, reachable only from this machine or through a
-                         reverse proxy on it; 0.0.0.0 and :: mean all addresses)
+  --host ADDRESS         address to listen on (default 127.0.0.1; 0.0.0.0 and :: mean all addresses); beyond
+                         loopback, the controller serves HTTPS with its own certificate
+  --trusted-proxies LIST reverse proxies that terminate TLS instead, for example 192.0.2.9,10.0.0.0/8
   --public-url URL       URL at which browsers and nodes reach the controller, for example https://bulkhead.example.org
   --data DIR             where data, secrets and logs are kept (default ${isInstalled ? "~/.local/share/bulkhead-lab" : ".bulkhead in this checkout"})
   --database-url URL     use your own PostgreSQL instead of the embedded one; if the URL has a password, set
                          BULKHEAD_DATABASE_URL instead, which other users cannot see
   --log-level LEVEL      controller log level: debug, info (default), warn or error
   --no-lab               start only the controller and console
-  --pairs HOW            pairs in the lab: one (default), two, replicated (PostgreSQL without a shared disk),
-                         by-hand (a second pair for you to set up manually), or replicated-and-by-hand
+  --pairs HOW            the lab's fleet: recommended (default: direct mode, replicated PostgreSQL and backups),
+                         one (multicast mode, shared disks and fencing), two (with a second pair), by-hand (with a
+                         second pair for you to set up), replicated (like one, with replicated PostgreSQL), or
+                         replicated-and-by-hand; a data directory keeps the fleet of its first start
   --router               add a router to the lab, with a client and two observers behind it
-  --token-ms N           Corosync token timeout of the lab's pairs, 1000 to 30000 (default 1000)
+  --token-ms N           Corosync token timeout of the lab's pairs, 1000 to 30000 (default 1000, except in the
+                         recommended fleet, which has timing: virtual)
   --reset                first delete the data directory's contents: fleet, users and audit log
   --yes                  install system packages and reset without asking
   --help                 show this help
@@ -35,11 +39,14 @@ export interface StartOptions {
   port: number;
   host: string;
   publicUrl: string | null;
+  /** Comma-separated. The controller validates them. */
+  trustedProxies: string | null;
   logLevel: string;
   data: string;
   databaseUrl: string | undefined;
   withLab: boolean;
-  pairs: string;
+  /** Null leaves the choice to the lab. */
+  pairs: string | null;
   router: boolean;
   tokenMs: number | null;
   reset: boolean;
@@ -58,11 +65,12 @@ export function readOptions(): StartOptions {
     port: { type: "string", default: "7700" },
     host: { type: "string", default: "127.0.0.1" },
     "public-url": { type: "string" },
+    "trusted-proxies": { type: "string" },
     "log-level": { type: "string", default: "info" },
     data: { type: "string", default: defaultData },
     "database-url": { type: "string" },
     "no-lab": { type: "boolean", default: false },
-    pairs: { type: "string", default: "one" },
+    pairs: { type: "string" },
     router: { type: "boolean", default: false },
     "token-ms": { type: "string" },
     reset: { type: "boolean", default: false },
@@ -80,6 +88,7 @@ export function readOptions(): StartOptions {
     port: readPort(values.port),
     host: readHost(values.host),
     publicUrl: readPublicUrl(values["public-url"]),
+    trustedProxies: values["trusted-proxies"] ?? null,
     logLevel: readLogLevel(values["log-level"]),
     data: readData(values.data),
     databaseUrl: readDatabaseUrl(values["database-url"]),
@@ -91,11 +100,13 @@ export function readOptions(): StartOptions {
   };
 }
 
-function readPairs(text: string): string {
-  if (["one", "two", "by-hand", "replicated", "replicated-and-by-hand"].includes(text)) return text;
+function readPairs(text: string | undefined): string | null {
+  if (text === undefined) return null;
+  if (["recommended", "one", "two", "by-hand", "replicated", "replicated-and-by-hand"].includes(text))
+    return text;
   throw new UserError(
     `Invalid --pairs ${text}.`,
-    "Use one, two, replicated, by-hand or replicated-and-by-hand.",
+    "Use recommended, one, two, replicated, by-hand or replicated-and-by-hand.",
     2,
   );
 }

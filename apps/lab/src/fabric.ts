@@ -61,7 +61,8 @@ export async function runFabric(options: FabricOptions): Promise<void> {
   if (options.fleet) await progress("controller", awaitController);
   await progress("nodes", () => Promise.all([...nodes.values()].map((node) => node.powerOn())));
   const problems = options.fleet ? await bringUpFleet({ ...options, nodes, files: paths.files }) : [];
-  console.log(JSON.stringify({ ready: true, ms: Math.round(performance.now() - startedAt), problems }));
+  const ms = Math.round(performance.now() - startedAt);
+  console.log(JSON.stringify({ ready: true, ms, pairs: options.pairs, problems }));
   await end;
 }
 

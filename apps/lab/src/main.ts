@@ -30,9 +30,11 @@ async function sendAndPrint(options: DataOption, request: LabRequest): Promise<v
   if (!answer.ok) process.exitCode = 1;
 }
 
-/** Optionally adds a second pair, either as part of the fleet or without agents for manual setup. */
 const pairsOption = () =>
-  new Option("--pairs <how>", "which back-tier pairs to run").choices(pairChoices).default("one");
+  new Option(
+    "--pairs <how>",
+    "which back-tier pairs to run (default: those kept in the data directory, or recommended)",
+  ).choices(pairChoices);
 
 /** Busy machines need a longer token timeout than the default of 1000 ms. */
 const tokenOption = () =>

@@ -1,6 +1,7 @@
 /** The programs that the lab needs, and their packages. Must import no npm package. */
 
 import { distributionOf } from "../../../packages/core/src/fleet/distributions.ts";
+import { backupProgramPath } from "./backup-program.ts";
 import { brokerPath } from "./broker.ts";
 import { poolerPath } from "./pooler.ts";
 import { postgresBinDir } from "./postgres-bin-dir.ts";
@@ -52,6 +53,7 @@ export function labPrograms(osRelease: string): LabProgram[] {
 export const optionalPrograms: readonly LabProgram[] = [
   { program: brokerPath, packages: "mosquitto", tier: "back" },
   { program: poolerPath, packages: "pgbouncer", tier: "back" },
+  { program: backupProgramPath, packages: "pgbackrest", tier: "back" },
 ];
 
 export function packagesOf(programs: readonly LabProgram[]): string[] {

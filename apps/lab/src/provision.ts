@@ -138,6 +138,8 @@ export function firstBootScript(spec: NodeSpec): string {
     "rm -rf /etc/bulkhead /opt/bulkhead /var/lib/bulkhead /etc/systemd/system/bulkhead-agent.service",
     ...(spec.kind === "db" ? ["rm -f /etc/corosync/corosync.conf /etc/corosync/authkey"] : []),
     ...(spec.kind === "db" ? [`find ${stateDirectories} -mindepth 1 -delete`] : []),
-    ...(spec.disks.some(({ content }) => content.startsWith("debian")) ? [debianClusterScript()] : []),
+    ...spec.disks.flatMap(({ content }) =>
+      content.startsWith("debian") ? debianClusterScript(content) : [],
+    ),
   ].join("\n");
 }

@@ -33,13 +33,22 @@ export type LinkName = (typeof linkNames)[number];
 type PairNumber = 1 | 2;
 
 /**
- * With `by-hand`, there are two pairs, and the second has no agents so that it can be set up manually. With
+ * `recommended` is the site that `bulkhead init` proposes. The others have a front cluster in multicast mode, and fencing. With
+ * `by-hand`, there are two pairs, and the second has no agents so that it can be set up manually. With `recommended` and
  * `replicated`, each node has a disk of its own instead of the shared ones.
  */
-export const pairChoices = ["one", "two", "by-hand", "replicated", "replicated-and-by-hand"] as const;
+export const pairChoices = [
+  "recommended",
+  "one",
+  "two",
+  "by-hand",
+  "replicated",
+  "replicated-and-by-hand",
+] as const;
 export type PairChoice = (typeof pairChoices)[number];
 
-export const isReplicated = (pairs: PairChoice): boolean => pairs.startsWith("replicated");
+export const isReplicated = (pairs: PairChoice): boolean =>
+  pairs === "recommended" || pairs.startsWith("replicated");
 
 /** A disk that both nodes of a pair can access but only one may mount, or a node's own data disk. */
 export interface DiskSpec {
@@ -49,8 +58,11 @@ export interface DiskSpec {
   mount?: string;
   /** Size of the image; the file is sparse. */
   sizeBytes: number;
-  /** The disk's initial contents. The `debian` ones are a cluster in Debian's layout, with or without the shop. */
-  content: "postgresql" | "mosquitto" | "debian-shop" | "debian-empty" | "nothing";
+  /**
+   * The disk's initial contents. The `debian` ones are a cluster in Debian's layout: with the shop, without it, or as the role
+   * `postgresql` leaves it.
+   */
+  content: "postgresql" | "mosquitto" | "debian-shop" | "debian-empty" | "debian-role" | "nothing";
 }
 
 const mebibyte = 1024 ** 2;
@@ -95,13 +107,16 @@ const web = (index: number): NodeSpec => ({
   disks: [],
 });
 
-/** As on new machines, both nodes of the replicated pair have a cluster, and only the first has data. */
-const ownDisk = (index: number, pair: PairNumber): DiskSpec => ({
+/** As on new machines, both nodes of a replicated pair have a cluster, and at most the first has data. */
+const ownDisk = (index: number, pair: PairNumber, pairs: PairChoice): DiskSpec => ({
   name: `db-${index}`,
   pair,
   mount: "/var/lib/postgresql",
   sizeBytes: 2048 * mebibyte,
-  content: (["debian-shop", "debian-empty"] as const)[index - 1] ?? "nothing",
+  content:
+    pairs === "recommended"
+      ? "debian-role"
+      : ((["debian-shop", "debian-empty"] as const)[index - 1] ?? "nothing"),
 });
 
 const db = (index: number, pair: PairNumber, pairs: PairChoice): NodeSpec => ({
@@ -114,7 +129,7 @@ const db = (index: number, pair: PairNumber, pairs: PairChoice): NodeSpec => ({
   managed: pair === 1 || pairs === "two",
   units: [],
   pair,
-  disks: isReplicated(pairs) ? [ownDisk(index, pair)] : diskSpecs.filter((disk) => disk.pair === pair),
+  disks: isReplicated(pairs) ? [ownDisk(index, pair, pairs)] : diskSpecs.filter((disk) => disk.pair === pair),
 });
 
 const witness: NodeSpec = {
@@ -175,7 +190,9 @@ export function withRouter(specs: readonly NodeSpec[]): NodeSpec[] {
 }
 
 export function nodeSpecs(pairs: PairChoice = "one"): NodeSpec[] {
-  const second = pairs === "one" || pairs === "replicated" ? [] : [db(3, 2, pairs), db(4, 2, pairs)];
+  const second = ["recommended", "one", "replicated"].includes(pairs)
+    ? []
+    : [db(3, 2, pairs), db(4, 2, pairs)];
   return [web(1), web(2), web(3), db(1, 1, pairs), db(2, 1, pairs), ...second, witness, client];
 }
 

@@ -8,6 +8,7 @@ import { join, resolve as resolvePath } from "node:path";
 import { fileURLToPath } from "node:url";
 import { requestLab } from "./client.ts";
 import { removeCgroupOnExit } from "./control-group.ts";
+import { choosePairs } from "./kept-pairs.ts";
 import { labPaths } from "./paths.ts";
 import { type Preflight, preflight } from "./preflight.ts";
 import { systemdPath } from "./programs.ts";
@@ -25,7 +26,8 @@ export interface UpOptions {
   /** Exit when standard input closes. */
   lifeline: boolean;
   fleet: boolean;
-  pairs: PairChoice;
+  /** Unset for the pairs that the data directory already has. */
+  pairs?: PairChoice;
   router: boolean;
   /** Corosync token timeout of the pairs, in ms; null = the default. */
   tokenMs: number | null;
@@ -52,12 +54,13 @@ export async function up(options: UpOptions): Promise<number> {
     );
     return 1;
   }
+  const pairs = choosePairs(labPaths(options.dataDir, options.system), options.pairs ?? null);
   if (possible.backTierRefused !== null) {
     console.log(JSON.stringify({ step: "back tier", state: "left out", reason: possible.backTierRefused }));
   }
   const controlGroup = possible.systemd ? `bulkhead-lab-${process.pid}` : null;
   const removeGroup = controlGroup === null ? null : removeCgroupOnExit(controlGroup);
-  const code = await supervise(start(options, possible, controlGroup), options.lifeline);
+  const code = await supervise(start({ ...options, pairs }, possible, controlGroup), options.lifeline);
   await removeGroup?.();
   return code;
 }
@@ -70,7 +73,7 @@ function checkSystem({ system, fleet }: UpOptions, { systemd }: Preflight): stri
   return `${system} does not contain systemd. Specify the root directory of a complete system, such as one built by mmdebstrap.`;
 }
 
-function start(options: UpOptions, possible: Preflight, controlGroup: string | null): ChildProcess {
+function start(options: Required<UpOptions>, possible: Preflight, controlGroup: string | null): ChildProcess {
   // This program, as source or as a bundle.
   const main = process.argv[1] ?? "";
   const reaper = fileURLToPath(new URL("../files/first.sh", import.meta.url));

@@ -5,7 +5,7 @@
  * `/` returns 503 while the database is unavailable, so that a failed request never looks successful. `/healthz` ignores the
  * database, so that a database failover does not take all hosts out of service at once. `/whoami` and `/hold` do not use it either.
  */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { hostname } from "node:os";
 import pg from "pg";
@@ -13,6 +13,8 @@ import pg from "pg";
 const hostName = hostname();
 /** The address of the `sql` group. Duplicated from topology.ts, so that this program does not depend on the lab's code. */
 const database = { host: "10.77.0.50", port: 5432, user: "shop", database: "shop" };
+/** Only the recommended site has this file, because its database asks for a password. */
+const urlFile = "/etc/shop-database-url";
 /** Queries wait in PgBouncer while the database moves, so they need more time. */
 const pooler = existsSync("/run/postgresql/.s.PGSQL.6432") && {
   host: "/run/postgresql",
@@ -29,7 +31,7 @@ const pool = new pg.Pool({
   query_timeout: 1500,
   // A failover drops connections without closing them, so do not keep idle ones for long.
   idleTimeoutMillis: 5000,
-  ...pooler,
+  ...(pooler || (existsSync(urlFile) && { connectionString: readFileSync(urlFile, "utf8") })),
 });
 let unavailableSince: Date | null = null;
 pool.on("error", () => undefined);

@@ -30,6 +30,7 @@ const copied = [
   "apps/lab/files",
   "apps/lab/fleet.yaml",
   "apps/lab/fleet-pair-2.yaml",
+  "apps/lab/fleet-recommended.yaml",
   "apps/lab/fleet-replicated.yaml",
   "agents/node/install.sh.template",
   "agents/node/dist/agent.tgz",

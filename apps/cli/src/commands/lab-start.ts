@@ -10,7 +10,7 @@ const help = `
 Without a command, the lab runs until you press Ctrl-C. It accepts the options of npm start, including:
   --port N      port for the console and API (default 7700)
   --data DIR    data directory (default ${labDataDir()})
-  --pairs HOW   two: add a second pair; replicated: PostgreSQL without a shared disk
+  --pairs HOW   recommended (default): replicated PostgreSQL with backups; one: shared disks and fencing
   --reset       delete existing lab data first
   --yes         install system packages and reset without asking`;
 

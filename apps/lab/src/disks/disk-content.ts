@@ -12,6 +12,14 @@ CREATE TABLE ledger (seq bigint PRIMARY KEY, written timestamptz NOT NULL DEFAUL
 ALTER TABLE ledger OWNER TO shop;
 `;
 const hostRules = ["local all all trust", "host shop shop 10.77.0.0/24 trust", ""].join("\n");
+/** Debian's rules, and the one that the role `postgresql` adds. */
+const roleRules = [
+  "local all all peer",
+  "host all all 127.0.0.1/32 scram-sha-256",
+  "host all all ::1/128 scram-sha-256",
+  "host all all samenet scram-sha-256",
+  "",
+].join("\n");
 const settings = [
   "listen_addresses = '*'",
   "max_connections = 60",
@@ -25,7 +33,7 @@ const brokerSettings = "allow_anonymous true\n";
 
 /** Populates the disk mounted at `mount`. Rejects if the required programs are not installed. */
 export async function populateDisk(content: DiskSpec["content"], mount: string): Promise<void> {
-  if (content === "postgresql") return initializePostgres(`${mount}/data`, true);
+  if (content === "postgresql") return initializePostgres(`${mount}/data`, content);
   if (content !== "mosquitto") return populateOwnDisk(content, mount);
   const owned = ["install", "-d", "-o", "mosquitto", "-g", "mosquitto", "-m", "0750"];
   await runOrThrow([...owned, `${mount}/data`, `${mount}/data/conf.d`]);
@@ -37,7 +45,7 @@ async function populateOwnDisk(content: DiskSpec["content"], mount: string): Pro
   if (content === "nothing") return;
   const parent = `${mount}/${postgresVersion()}`;
   await runOrThrow(["install", "-d", "-o", "postgres", "-g", "postgres", parent]);
-  await initializePostgres(`${parent}/main`, content === "debian-shop");
+  await initializePostgres(`${parent}/main`, content);
   await runOrThrow([
     "rm",
     ...["postgresql", "pg_hba", "pg_ident"].map((name) => `${parent}/main/${name}.conf`),
@@ -45,7 +53,7 @@ async function populateOwnDisk(content: DiskSpec["content"], mount: string): Pro
 }
 
 /** Shell script that replaces the host's clusters in /etc/postgresql with the configuration of the node's own. */
-export function debianClusterScript(): string {
+export function debianClusterScript(content: DiskSpec["content"]): string {
   const directory = `/etc/postgresql/${postgresVersion()}/main`;
   const locations = [
     `data_directory = '/var/lib/postgresql/${postgresVersion()}/main'`,
@@ -56,12 +64,12 @@ export function debianClusterScript(): string {
   return [
     `rm -rf /etc/postgresql/* && mkdir -p ${directory} && cd ${directory}`,
     `cat > postgresql.conf <<'END'\n${locations.join("\n")}\n${settings}END`,
-    `cat > pg_hba.conf <<'END'\n${hostRules}END`,
+    `cat > pg_hba.conf <<'END'\n${content === "debian-role" ? roleRules : hostRules}END`,
     "touch pg_ident.conf && echo auto > start.conf && chown -R postgres: /etc/postgresql",
   ].join("\n");
 }
 
-async function initializePostgres(dataDir: string, hasShop: boolean): Promise<void> {
+async function initializePostgres(dataDir: string, content: DiskSpec["content"]): Promise<void> {
   const asPostgres = [
     "setpriv",
     "--reuid",
@@ -78,11 +86,12 @@ async function initializePostgres(dataDir: string, hasShop: boolean): Promise<vo
   if (postgresBin === null) throw new Error("PostgreSQL is not installed: apt-get install postgresql");
   await runOrThrow(["install", "-d", "-o", "postgres", "-g", "postgres", "-m", "0700", dataDir]);
   // Unmounting the file system afterward syncs it.
-  const initdb = `${postgresBin}/initdb -D ${dataDir} -U postgres -E UTF8 --locale=C --auth=trust --data-checksums --no-sync`;
+  const locale = content === "debian-role" ? "C.UTF-8" : "C";
+  const initdb = `${postgresBin}/initdb -D ${dataDir} -U postgres -E UTF8 --locale=${locale} --auth=trust --data-checksums --no-sync`;
   await runOrThrow([...asPostgres, ...initdb.split(" ")]);
   await runOrThrow([...asPostgres, "tee", `${dataDir}/pg_hba.conf`], { input: hostRules });
   await runOrThrow([...asPostgres, "tee", "-a", `${dataDir}/postgresql.conf`], { input: settings });
-  if (!hasShop) return;
+  if (content !== "postgresql" && content !== "debian-shop") return;
   const single = (database: string) => [
     ...asPostgres,
     `${postgresBin}/postgres`,

@@ -3,8 +3,10 @@
  * plans and deploys the lab's fleet file.
  */
 
+import { randomBytes } from "node:crypto";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { hasBackupProgram } from "../backup-program.ts";
 import { hasBroker } from "../broker.ts";
 import { errorText } from "../error-text.ts";
 import type { LabNode } from "../node.ts";
@@ -14,7 +16,8 @@ import { progress } from "../progress.ts";
 import { isReplicated, network, type PairChoice, type Tier } from "../topology.ts";
 import { until } from "../until.ts";
 import { controllerReady, download, mutate, query } from "./controller-client.ts";
-import { buildFleetFile } from "./fleet-file.ts";
+import { buildFleetFile, buildRecommendedFile } from "./fleet-file.ts";
+import { connectShop } from "./shop-database.ts";
 
 export interface BringUpOptions {
   nodes: Map<string, LabNode>;
@@ -62,6 +65,11 @@ export async function bringUpFleet(options: BringUpOptions): Promise<string[]> {
   if (problems.length > 0) return problems;
   await progress("front tier", awaitFront).catch(note);
   if (options.tiers.includes("back")) await progress("back tier", awaitBack).catch(note);
+  if (problems.length > 0 || options.pairs !== "recommended") return problems;
+  // A fleet that was deployed without root has no pair.
+  if (!options.tiers.includes("back") || (await snapshot()).mscs.length === 0) return problems;
+  const hosts = managed.filter(({ spec }) => spec.kind === "web");
+  await progress("shop's database", () => connectShop(hosts, options.files)).catch(note);
   return problems;
 }
 
@@ -118,21 +126,35 @@ async function isCurrent(node: LabNode): Promise<boolean> {
   return release.stdout.trim().endsWith(sha256.slice(0, 12));
 }
 
-async function applyFleetFile({ files, tiers, pairs, router, tokenMs }: BringUpOptions): Promise<void> {
-  const yaml = buildFleetFile({
-    file: await readFile(join(files, "../fleet.yaml"), "utf8"),
-    secondPair: await readFile(join(files, "../fleet-pair-2.yaml"), "utf8"),
-    replicatedGroups: isReplicated(pairs)
-      ? await readFile(join(files, "../fleet-replicated.yaml"), "utf8")
-      : null,
-    hasBackTier: tiers.includes("back"),
+async function fleetFile({ files, tiers, pairs, router, tokenMs }: BringUpOptions): Promise<string> {
+  const read = (name: string): Promise<string> => readFile(join(files, "..", name), "utf8");
+  const parts = { hasBackTier: tiers.includes("back"), hasPooler: hasPooler(), hasRouter: router, tokenMs };
+  if (pairs === "recommended")
+    return buildRecommendedFile({
+      ...parts,
+      file: await read("fleet-recommended.yaml"),
+      hasBackups: hasBackupProgram(),
+    });
+  return buildFleetFile({
+    ...parts,
+    file: await read("fleet.yaml"),
+    secondPair: await read("fleet-pair-2.yaml"),
+    replicatedGroups: isReplicated(pairs) ? await read("fleet-replicated.yaml") : null,
     hasSecondPair: pairs === "two",
     hasBroker: hasBroker(),
-    hasPooler: hasPooler(),
-    hasRouter: router,
     postgresPrograms: postgresBinDir(),
-    tokenMs,
   });
+}
+
+/** Stores the backups' encryption key. Nothing is deployed yet, so no repository can depend on an earlier one. */
+async function createSecrets(yaml: string): Promise<void> {
+  for (const [, name] of yaml.matchAll(/\$\{secret:([\w-]+)\}/g))
+    await mutate("secrets.set", { name, cluster: "data", value: randomBytes(32).toString("hex") });
+}
+
+async function applyFleetFile(options: BringUpOptions): Promise<void> {
+  const yaml = await fleetFile(options);
+  await createSecrets(yaml);
   const plan = await mutate<{ id: string; hash: string; report: { refusals: Refusal[]; plan: unknown } }>(
     "plans.create",
     { yaml },

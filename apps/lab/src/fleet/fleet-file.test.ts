@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { diskDevice, diskSpecs, network, nodeSpecs } from "../topology.ts";
-import { buildFleetFile, type FleetFileOptions } from "./fleet-file.ts";
+import { buildFleetFile, buildRecommendedFile, type FleetFileOptions } from "./fleet-file.ts";
 
 const read = (name: string) => readFileSync(new URL(`../../${name}`, import.meta.url), "utf8");
 const parts: FleetFileOptions = {
@@ -63,4 +63,30 @@ it("omits the parts that this machine cannot run", () => {
   expect(without).not.toContain("queue");
   expect(without).toContain("sql:");
   expect(buildFleetFile(parts)).toContain("type: postgresql, binDir: /usr/lib/postgresql/15/bin, dataDir");
+});
+
+const recommended = {
+  file: read("fleet-recommended.yaml"),
+  hasBackTier: true,
+  hasPooler: true,
+  hasBackups: true,
+  tokenMs: null,
+};
+
+it("deploys the recommended site unchanged on a complete machine, on exactly its nodes", () => {
+  expect(buildRecommendedFile(recommended)).toBe(recommended.file);
+  const managed = nodeSpecs("recommended").filter((spec) => spec.managed);
+  expect(named(recommended.file)).toEqual(managed.map(({ name }) => name).sort());
+});
+
+it.each([
+  [{ hasBackups: false }, /backup|secret/, "replicatedPostgresql"],
+  [{ hasPooler: false }, /pgbouncer:/, "uses: [data/sql]"],
+  [{ hasBackTier: false }, /mscs|uses|pgbouncer/i, "outsideCheck:"],
+  [{ tokenMs: 5000 }, /timing/, "\n    tokenMs: 5000\n"],
+  [{ hasRouter: true }, /outsideCheck:\n +http/, "outsideCheck:\n          observers: [spare-1, spare-2]\n"],
+])("adapts the recommended site to %j", (change, absent, present) => {
+  const text = buildRecommendedFile({ ...recommended, ...change });
+  expect(text).not.toMatch(absent);
+  expect(text).toContain(present);
 });

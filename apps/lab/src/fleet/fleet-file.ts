@@ -1,4 +1,4 @@
-/** Builds the lab's fleet file: `fleet.yaml` without the parts that this machine cannot run. */
+/** Builds the lab's fleet file: `fleet-recommended.yaml` or `fleet.yaml`, without the parts that this machine cannot run. */
 
 export interface FleetFileOptions {
   /** Contents of `fleet.yaml`. The back tier must be its last section, and `queue` the pair's last group. */
@@ -31,4 +31,24 @@ export function buildFleetFile(parts: FleetFileOptions): string {
   const all = parts.hasSecondPair ? `${pair}${parts.secondPair}` : pair;
   const timed = all.replaceAll(/^( +)witness: .*$/gm, `$&\n$1tokenMs: ${parts.tokenMs ?? 1000}`);
   return timed.replaceAll("type: postgresql,", `type: postgresql, binDir: ${parts.postgresPrograms},`);
+}
+
+export interface RecommendedFileOptions
+  extends Pick<FleetFileOptions, "hasBackTier" | "hasRouter" | "hasPooler"> {
+  /** Contents of `fleet-recommended.yaml`. The back tier must be its last section. */
+  file: string;
+  hasBackups: boolean;
+  /** Replaces the recommended timing, unless it is null. */
+  tokenMs: number | null;
+}
+
+export function buildRecommendedFile({ file, tokenMs, ...parts }: RecommendedFileOptions): string {
+  const edits: [isNeeded: boolean | undefined, from: RegExp, to: string][] = [
+    [parts.hasRouter, /^( +)outsideCheck:\n/m, "$&$1  observers: [spare-1, spare-2]\n"],
+    [tokenMs !== null, /timing: \w+/, `tokenMs: ${tokenMs}`],
+    [!parts.hasBackups, /^ +backup: .*\n/m, ""],
+    [!parts.hasPooler, /^ +pgbouncer: .*\n/m, ""],
+    [!parts.hasBackTier, /^ +#.*\n +uses: [\s\S]*/m, ""],
+  ];
+  return edits.reduce((text, [isNeeded, from, to]) => (isNeeded ? text.replace(from, to) : text), file);
 }
