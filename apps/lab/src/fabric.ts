@@ -58,7 +58,12 @@ export async function runFabric(options: FabricOptions): Promise<void> {
     `${JSON.stringify({ tiers: options.tiers, vip: network.vip, nodes: [...nodes.keys()] })}\n`,
   );
   // Booting nodes would take the CPU from a starting controller, and their agents would then back off.
-  if (options.fleet) await progress("controller", awaitController);
+  // A replicated pair takes the longest to start, and needs no controller for that, so it goes first.
+  const early = [...nodes.values()].filter(
+    ({ spec }) => options.pairs === "recommended" && spec.tier === "back",
+  );
+  const controller = options.fleet ? progress("controller", awaitController) : null;
+  await Promise.all([controller, ...early.map((node) => node.powerOn())]);
   await progress("nodes", () => Promise.all([...nodes.values()].map((node) => node.powerOn())));
   const problems = options.fleet ? await bringUpFleet({ ...options, nodes, files: paths.files }) : [];
   const ms = Math.round(performance.now() - startedAt);
