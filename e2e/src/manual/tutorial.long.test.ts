@@ -1,12 +1,12 @@
 /** Follows the tutorial against the lab of `npm start`, and takes the README's screenshot. */
-import { mkdtempSync } from "node:fs";
+import { mkdtempSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, expect, it } from "vitest";
-import { restoreLab } from "../fleet.ts";
+import { owner, restoreLab, snapshot } from "../fleet.ts";
 import { Background } from "../machines/background.ts";
 import { checkout } from "../machines/manual.ts";
-import { data, url } from "../system.ts";
+import { bulkhead, data, inNode, until, url, vip } from "../system.ts";
 import { inConsole, screenshot } from "./browser.ts";
 import { showOutputs } from "./outputs.ts";
 import { typeHere } from "./terminal.ts";
@@ -38,6 +38,9 @@ it("the tutorial's commands work", async () => {
   await inConsole({ link, port: Number(port) }, (page) =>
     showOutputs("lab", async ({ command }) => {
       const result = await typeHere(`${npx}; cd ${directory}; set -e\n${command}`);
+      // The tutorial asks the reader to wait for the failover.
+      if (command.endsWith("lab kill db-1"))
+        await until("db-2 to take over", async () => (await owner()) === "db-2" || null);
       await pause(readingMs);
       // web-2 is off at this step.
       if (command.endsWith("lab traffic"))
@@ -45,4 +48,22 @@ it("the tutorial's commands work", async () => {
       return result;
     }),
   );
+});
+
+it("the lab survives a crash of its controller", async () => {
+  const visit = () => inNode("client", ["curl", "-fsS", "-m", "10", `http://${vip}/`]);
+  const bootId = () => inNode("db-2", ["cat", "/proc/sys/kernel/random/boot_id"]);
+  await restoreLab();
+  const before = await bootId();
+  const { pid } = JSON.parse(readFileSync(join(data, "controller.json"), "utf8")) as { pid: number };
+  process.kill(pid, "SIGKILL");
+  expect((await visit()).stdout).toContain("Visits: ");
+  await start.waitForLine("The controller is running again.");
+  await until(
+    "all agents to reconnect",
+    async () => (await snapshot()).nodes.every(({ online }) => online) || null,
+  );
+  expect(await bootId()).toEqual(before);
+  expect(await bulkhead("move", "sql")).toMatchObject({ code: 0 });
+  expect((await visit()).stdout).toContain("Visits: ");
 });
