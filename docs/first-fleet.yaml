@@ -7,7 +7,7 @@ wlbs:
     vips: [192.0.2.100/24] # the address that clients connect to; it must be unused
     mode: direct # with unicast heartbeats, this needs no change to routers or switches
     heartbeatTransport: unicast
-    heartbeat: virtual # on physical servers: default
+    heartbeat: virtual # on physical servers: metal
     hosts: # each host's enrolled name and its existing address
       web-1: { id: 1, dedicatedIp: 192.0.2.1/24 }
       web-2: { id: 2, dedicatedIp: 192.0.2.2/24 }

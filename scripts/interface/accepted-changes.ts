@@ -28,4 +28,12 @@ export const acceptedChanges: readonly AcceptedChange[] = [
       "A daily backup could be eight days old without an alert. The default is still 192 for the admin's own tool.",
     changes: ["backup > maxAgeHours: default changed from 192 to none"],
   },
+  {
+    reason:
+      "A snapshot of a virtual machine caused a failover at the earlier timers. Stored files keep them.",
+    changes: [
+      'heartbeat: default changed from "default" to "virtual"',
+      "tokenMs: default changed from 1000 to 5000",
+    ],
+  },
 ];

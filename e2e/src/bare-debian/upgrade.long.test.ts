@@ -3,12 +3,13 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { beforeEach, describe, expect, it } from "vitest";
 import { cli } from "../cli.ts";
-import { all } from "../machines/first-site.ts";
+import { all, pair, sh } from "../machines/first-site.ts";
 import { buildPackage, installController, runOn } from "../machines/installed.ts";
 import { extractRelease } from "../machines/released.ts";
 import { runLocally, startRequests, waitUntilOnline } from "../machines/steps.ts";
 import { protectedPair, whileWriting } from "../replicated/pair.ts";
 import { data } from "../system.ts";
+import { changeToken } from "../timing-change.ts";
 import { buildSite, controller, resetSite, servers, useBareMachines } from "./site.ts";
 
 const { BULKHEAD_RELEASE: release = "" } = process.env;
@@ -19,7 +20,7 @@ async function packageRelease(): Promise<string> {
   return buildPackage([join(import.meta.dirname, "../machines/package-program.ts"), directory], false);
 }
 
-async function expectNoDisruption(change: () => Promise<unknown>): Promise<void> {
+async function expectNoDisruption(change: () => Promise<unknown>, commits = {}): Promise<void> {
   const before = await servers();
   const visited = await startRequests();
   const writing = whileWriting(async () => {
@@ -28,7 +29,7 @@ async function expectNoDisruption(change: () => Promise<unknown>): Promise<void>
     // A standby's agent would write to Pacemaker after 10 s.
     await pause(12_000);
     await protectedPair();
-  });
+  }, commits);
   await Promise.allSettled([writing]);
   const visits = await visited();
   await writing;
@@ -36,6 +37,11 @@ async function expectNoDisruption(change: () => Promise<unknown>): Promise<void>
   expect(await servers()).toEqual(before);
   await cli(0, "mscs", "drift", "data");
 }
+
+const tokens = (): Promise<string[]> =>
+  Promise.all(
+    pair.map((node) => sh(node, "corosync-cmapctl -g runtime.config.totem.token | awk '{ print $NF }'")),
+  );
 
 const machines = useBareMachines(packageRelease);
 let isDeployed = false;
@@ -57,6 +63,9 @@ describe("the site", () => {
       controller,
       "cp -a /usr/lib/bulkhead /opt/released; sed s,/usr/lib/bulkhead,/opt/released,g /usr/bin/bulkhead > /opt/released/cli",
     );
+    await runLocally("sed -i -E '/^ +(timing|heartbeat): virtual/d' my-fleet.yaml");
+    await runLocally("bulkhead apply -f my-fleet.yaml --yes");
+    await protectedPair();
     await runOn(controller, "systemctl stop bulkhead-server-backup.timer; rm -rf /var/backups/bulkhead");
     await expectNoDisruption(async () => {
       await installController(controller, file);
@@ -67,6 +76,21 @@ describe("the site", () => {
       expect(await cli(0, "nodes")).toContain("outdated");
       await cli(0, "nodes", "update", "web-1", replica);
     });
+  });
+
+  it("a file without timers keeps the released defaults until it is applied again, which no client notices", async () => {
+    expect((await tokens()).map(Number)).toEqual([1000, 1000]);
+    const exported = await runLocally("bulkhead export | tee exported.yaml");
+    expect(exported).toMatch(/heartbeat: metal .*tokenMs: 1000 /s);
+    const unchanged = JSON.parse(await runLocally("bulkhead --json plan -f exported.yaml"));
+    expect(unchanged.report.plan.changes).toEqual([]);
+    const plan = await runLocally("bulkhead plan -f my-fleet.yaml");
+    console.log(plan);
+    expect(plan).toMatch(/125 ms x 4.* (to|→) 250 ms x 8/);
+    expect(plan).toMatch(/1000 ms (to|→) 5000 ms/);
+    const apply = () => runLocally("bulkhead apply -f my-fleet.yaml");
+    await expectNoDisruption(() => changeToken(5000, apply), { unknown: 0 });
+    expect((await tokens()).map(Number)).toEqual([5000, 5000]);
   });
 
   it("the released command line reads the old data, and moves the database between versions", async () => {

@@ -105,9 +105,15 @@ export async function nextWrite(): Promise<void> {
   await expect.poll(latest, patience).toBeGreaterThan(since);
 }
 
+interface Commits {
+  /** How many were not acknowledged. */
+  unknown: number;
+  missing: unknown[] | null;
+}
+
 /** Commits rows during `work`, and afterward expects every acknowledged one to exist. */
-export async function whileWriting(work: () => Promise<void>): Promise<void> {
-  const writer = inClient<{ missing: unknown[] | null }>("ledger-writer.mjs", "10.77.0.50", stopFile, "50");
+export async function whileWriting(work: () => Promise<void>, outcome: Partial<Commits> = {}): Promise<void> {
+  const writer = inClient<Commits>("ledger-writer.mjs", "10.77.0.50", stopFile, "50");
   try {
     await nextWrite();
     await work();
@@ -116,5 +122,5 @@ export async function whileWriting(work: () => Promise<void>): Promise<void> {
     await sh("client", `touch ${stopFile}`);
     await writer;
   }
-  expect((await writer).missing).toEqual([]);
+  expect(await writer).toMatchObject({ ...outcome, missing: [] });
 }

@@ -1,4 +1,5 @@
 /** The declarative fleet file: parse, explain errors with line and column, write. */
+export { earlierDefaultsIn, withEarlierDefaults, withoutEarlierDefaults } from "./earlier-defaults.ts";
 export { formatFleet, formatPair } from "./format.ts";
 export { locateRefusals } from "./locate.ts";
 export { mergeFleetFiles } from "./merge.ts";

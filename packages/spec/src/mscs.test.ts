@@ -42,7 +42,7 @@ describe("a pair", () => {
       networks: {},
       witness: null,
       fencing: null,
-      tokenMs: 1000,
+      tokenMs: 5000,
       groups: {},
     });
   });

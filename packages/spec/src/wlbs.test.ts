@@ -172,9 +172,10 @@ describe("a WLBS cluster", () => {
 
   it("has heartbeat presets for detection in 0.5 s, in 0.3 s, as in NLB, and in 2 s", () => {
     const detectMs = Object.values(heartbeatPresets).map(({ periodMs, tolerance }) => periodMs * tolerance);
-    expect(detectMs).toEqual([500, 300, 5000, 2000]);
+    expect([...new Set(detectMs)]).toEqual([500, 300, 5000, 2000]);
+    expect(intentOf(full.replace(/ *heartbeat: .*\n/, "")).heartbeat).toEqual(heartbeatPresets.virtual);
     expect(intentOf(full.replace(/heartbeat: .*/, "heartbeat: default")).heartbeat).toEqual(
-      heartbeatPresets.default,
+      heartbeatPresets.metal,
     );
   });
 });

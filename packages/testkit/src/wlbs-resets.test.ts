@@ -12,7 +12,7 @@ const nodes = ["web-1", "web-2", "web-3"];
 let lab: WlbsLab;
 
 function start(policy: Partial<WlbsPolicy> = {}, rule = {}, mute: string[] = []) {
-  lab = new WlbsLab({ seed: 1, hosts: 3, policy: { heartbeat: heartbeatPresets.default, ...policy } });
+  lab = new WlbsLab({ seed: 1, hosts: 3, policy: { heartbeat: heartbeatPresets.metal, ...policy } });
   lab.usePolicy({ ...lab.policy, rules: [{ ...lab.policy.rules[0]!, ...rule }] });
   for (const node of mute) lab.host(node).answersRollCall = false;
   lab.bootAll();

@@ -9,7 +9,7 @@ const nodes = ["web-1", "web-2", "web-3"];
 const seeds = Array.from({ length: process.env["BULKHEAD_LONG"] === "1" ? 200 : 12 }, (_, at) => at + 1);
 
 function started(seed: number, partition: "serve" | "majority"): WlbsLab {
-  const lab = new WlbsLab({ seed, hosts: 3, policy: { partition, heartbeat: heartbeatPresets.default } });
+  const lab = new WlbsLab({ seed, hosts: 3, policy: { partition, heartbeat: heartbeatPresets.metal } });
   lab.bootAll();
   lab.until(() => lab.isConverged(nodes), "first convergence");
   lab.run(lab.random.between(500, 900));

@@ -134,7 +134,7 @@ const seeds = Array.from({ length: Number(process.env["WORKER_SEEDS"] ?? 12) }, 
 
 test.each(seeds)("random faults, seed %i", (seed) => {
   const partition = seed % 2 === 0 ? "serve" : "majority";
-  const heartbeat = seed % 3 === 0 ? heartbeatPresets.default : heartbeatPresets.virtual;
+  const heartbeat = seed % 3 === 0 ? heartbeatPresets.metal : heartbeatPresets.virtual;
   const cluster = new Cluster(seed, 3 + (seed % 5 === 0 ? 2 : 0), {
     partition,
     heartbeat,

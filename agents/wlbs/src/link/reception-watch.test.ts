@@ -30,7 +30,7 @@ it.each<[string, number, number, Partial<WlbsPolicy>]>([
   ["both ways", 20, 20, { heartbeatTransport: "unicast" }],
   ["only when it sends", 20, 0, { heartbeatTransport: "unicast" }],
   ["only when it receives", 0, 20, {}],
-  ["with the default heartbeat", 20, 20, { heartbeat: heartbeatPresets.default }],
+  ["with the heartbeat for physical servers", 20, 20, { heartbeat: heartbeatPresets.metal }],
   ["under the majority rule", 20, 20, { partition: "majority" }],
   ["half of the time", 50, 50, {}],
 ])(

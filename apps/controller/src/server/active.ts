@@ -15,6 +15,7 @@ import type { LocalAccess, Member } from "../features/controllers/messages.ts";
 import { ControllerRegistry } from "../features/controllers/registry.ts";
 import { openSetup } from "../features/people/setup.ts";
 import { actorOfToken, createLocalToken } from "../features/people/tokens.ts";
+import { withStatedDefaults } from "../features/deployments/planning/stored-files.ts";
 import { startFeatures } from "../features/start.ts";
 import type { ControllerOptions } from "./controller.ts";
 import type { ClaimedDatabase } from "./database.ts";
@@ -56,7 +57,7 @@ export async function becomeActive(options: ActiveOptions, onStop: OnStop): Prom
   const { site, database, secrets, clock, trustedProxies = [] } = options;
   const log = withRecentLog(options.log, clock);
   const { signingKey } = secrets;
-  const db = await database.open(secrets);
+  const db = withStatedDefaults(await database.open(secrets));
   await storeKeyId({ db, clock }, database.ties, secrets.keyId);
   const digests = await sharedDigests(secrets.directory, signingKey);
   const roster = new ControllerRegistry({ db, self: site.self, digests, clock, log });

@@ -25,6 +25,7 @@ ${hosts.join("\n")}
 mscs:
   data:
     nodes: [${nodes.join(", ")}]
+    tokenMs: 1000
     witness: witness-1
     fencing: { agent: fence_test, nodes: { ${nodes.map((name) => `${name}: { plug: ${name} }`).join(", ")} } }
     groups:
@@ -60,6 +61,7 @@ const mailAddresses: Record<string, string> = { "mail-1": "10.77.0.31", "mail-2"
 export function twoPairsYaml(): string {
   return `${fleetYaml()}  mail:
     nodes: [${mailNodes.join(", ")}]
+    tokenMs: 1000
     witness: witness-1
     fencing: { agent: fence_test, nodes: { ${mailNodes.map((name) => `${name}: { plug: ${name} }`).join(", ")} } }
     groups:

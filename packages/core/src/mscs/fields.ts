@@ -17,7 +17,7 @@ import { checkAdoptedOnly, type WrittenPair } from "./adoption/adopted-only.ts";
 import { backupField } from "./backups/fields.ts";
 import { checkFencingFields, fencingFields } from "./fencing/fields.ts";
 import { resourceShape } from "./resource-fields.ts";
-import { checkTiming, timingField, tokenMsMin, type WrittenTiming } from "./timing-fields.ts";
+import { checkTiming, timingField, timingPresets, tokenMsMin, type WrittenTiming } from "./timing-fields.ts";
 import type { MscsResource } from "./types.ts";
 
 const failbackFields = [
@@ -287,14 +287,14 @@ export const pairFields = [
   {
     name: "tokenMs",
     title: "Token timeout",
-    help: `A node is considered lost after this long without a heartbeat. The default suits only a lab: in production, set timing instead.`,
+    help: "A node is considered lost after this long without a heartbeat. The default is that of timing: virtual.",
     kind: "number",
     range: [tokenMsMin, 30_000],
     // An adopted pair keeps its own timeout.
     stored: { kind: "number", range: [tokenMsMin, 600_000] },
     belowMin: `a token timeout below ${tokenMsMin} ms makes healthy nodes fence each other under load`,
     unit: "ms",
-    ...defaultsTo(tokenMsMin),
+    ...defaultsTo(timingPresets.virtual),
     isAlwaysWritten: true,
   },
   timingField,

@@ -1,7 +1,6 @@
 /** The timing presets of a pair. A preset is only a way to write `tokenMs`, so intents, policies and agents never see its name. */
 import { defineMessages, type Field, type FieldError, type Message, optional } from "../fleet/index.ts";
 
-/** The minimum token timeout, which is also the default. */
 export const tokenMsMin = 1000;
 
 /** Token timeouts: Corosync's default, SUSE's value for VMware and KVM, and VMware's for clusters under vMotion. */
@@ -48,11 +47,11 @@ const say = defineMessages({
   }),
 });
 
-/** Refuses settings that would have no effect. */
+/** Refuses settings that would have no effect. An export states the default `tokenMs`, or the earlier one, and `timing` may be added to that. */
 export function checkTiming({ engine, timing, tokenMs = tokenMsMin }: WrittenTiming): Message<FieldError>[] {
   if (timing === undefined) return [];
   if (engine === "adopted") return [say("pair-adopted")];
-  return tokenMs === tokenMsMin || tokenMs === timingPresets[timing]
+  return [tokenMsMin, timingPresets.virtual, timingPresets[timing]].includes(tokenMs)
     ? []
     : [say("token-differs", timing, tokenMs)];
 }

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { recommendedTimers } from "./recommended-timers.ts";
 
 it.each([
-  [["metal", "metal"], "metal", "default"],
+  [["metal", "metal"], "metal", "metal"],
   [["metal", "virtual"], "virtual", "virtual"],
   [["container", "container"], "virtual", "virtual"],
   [["metal", undefined], "virtual", "virtual"],

@@ -6,16 +6,15 @@ export interface RecommendedTimers {
   /** `preset` is the value for a pair's `timing`. */
   pair: { preset: "metal" | "virtual"; tokenMs: number };
   /** `preset` is the value for a front cluster's `heartbeat`. */
-  front: { preset: "default" | "virtual"; periodMs: number; tolerance: number };
+  front: { preset: "metal" | "virtual"; periodMs: number; tolerance: number };
 }
 
 /** A container or an unknown platform may be on a hypervisor, so the shorter timers need every machine to be metal. */
 export function recommendedTimers(platforms: readonly (string | null | undefined)[]): RecommendedTimers {
   const isMetal = platforms.length > 0 && platforms.every((platform) => platform === "metal");
-  const pair = isMetal ? "metal" : "virtual";
-  const front = isMetal ? "default" : "virtual";
+  const preset = isMetal ? "metal" : "virtual";
   return {
-    pair: { preset: pair, tokenMs: timingPresets[pair] },
-    front: { preset: front, ...heartbeatPresets[front] },
+    pair: { preset, tokenMs: timingPresets[preset] },
+    front: { preset, ...heartbeatPresets[preset] },
   };
 }

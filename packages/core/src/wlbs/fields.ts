@@ -58,15 +58,16 @@ export const hostFields = [
 ] as const satisfies readonly Field[];
 
 /**
- * `default` detects a dead host in 0.5 s. `fast` takes 0.3 s, the shortest time that caused no false alarms on a loaded machine.
+ * `metal` detects a dead host in 0.5 s. `fast` takes 0.3 s, the shortest time that caused no false alarms on a loaded machine.
  * `nlb` matches NLB's 5 x 1 s (KB 193601). `virtual` takes 2 s, so that a hypervisor's brief stalls move no clients. It is shorter
- * than a pair's timeout, because a false alarm resets no host.
+ * than a pair's timeout, because a false alarm resets no host. `default` is the name that `metal` had while it was the default.
  */
 export const heartbeatPresets = {
-  default: { periodMs: 125, tolerance: 4 },
+  metal: { periodMs: 125, tolerance: 4 },
   fast: { periodMs: 100, tolerance: 3 },
   nlb: { periodMs: 1000, tolerance: 5 },
   virtual: { periodMs: 250, tolerance: 8 },
+  default: { periodMs: 125, tolerance: 4 },
 } as const;
 
 const heartbeatFields = [
@@ -132,10 +133,10 @@ export const clusterFields = [
   {
     name: "heartbeat",
     title: "Heartbeat",
-    help: "A host is considered down after `tolerance` missed heartbeats: 0.5 s with default, 0.3 s with fast, 5 s with nlb, and 2 s with virtual, for virtual machines.",
+    help: "A host is considered down after `tolerance` missed heartbeats: 2 s with virtual, 0.5 s with metal, for physical servers, 0.3 s with fast, and 5 s with nlb. default is an older name for metal.",
     kind: "either",
     options: [{ kind: "choice", choices: presets }, heartbeatShape],
-    error: "write default, fast, nlb, virtual, or { periodMs: 50 to 10000, tolerance: 3 to 100 }",
+    error: "write virtual, metal, fast, nlb, or { periodMs: 50 to 10000, tolerance: 3 to 100 }",
     codec: {
       read: (written: Preset | Heartbeat): Heartbeat =>
         typeof written === "string" ? heartbeatPresets[written] : written,
@@ -146,8 +147,8 @@ export const clusterFields = [
     text: ({ periodMs, tolerance }: Heartbeat): string =>
       `${periodMs} ms x ${tolerance} (a dead host is found in ${(periodMs * tolerance) / 1000} s)`,
     values:
-      "`default` 125 ms x 4, `fast` 100 ms x 3, `nlb` 1000 ms x 5, `virtual` 250 ms x 8, or `{ periodMs, tolerance }`",
-    ...defaultsTo("default"),
+      "`virtual` 250 ms x 8, `metal` 125 ms x 4, `fast` 100 ms x 3, `nlb` 1000 ms x 5, or `{ periodMs, tolerance }`",
+    ...defaultsTo("virtual"),
     isAlwaysWritten: true,
   },
   {

@@ -26,7 +26,11 @@ describe("completion", () => {
       ["tcp", "http", "https", "script", "unit", "process", "mount"],
     ],
     ["the hosts of the cluster", web("http: { weights: { web-1: 5, | } }"), ["web-2"]],
-    ["a keyword or an object", "wlbs:\n  web:\n    heartbeat: |", ["default", "fast", "nlb", "virtual"]],
+    [
+      "a keyword or an object",
+      "wlbs:\n  web:\n    heartbeat: |",
+      ["metal", "fast", "nlb", "virtual", "default"],
+    ],
     ["the fields of that object", "wlbs:\n  web:\n    heartbeat: { | }", ["periodMs", "tolerance"]],
     ["a resource without a type", sql("{ | }"), ["type"]],
     ["the nodes of the pair", sql("{ type: postgresql, possibleOwners: [db-1, |] }"), ["db-2"]],

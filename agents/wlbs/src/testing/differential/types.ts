@@ -35,7 +35,7 @@ export interface Case {
   steps: Step[];
   vips?: string[];
   isUdp?: true;
-  /** Keeps the imported heartbeat, with which a stall of the test machine for half a second is a failover. */
+  /** Keeps the imported heartbeat, with which a stall of the test machine for 2 s is a failover. */
   hasDefaultHeartbeat?: true;
   /** Also runs without `--long`. */
   isQuick?: true;

@@ -327,7 +327,7 @@ describe("on a pair", () => {
   it("a new timing that stops the group a moment after the second node has it is rolled back", async () => {
     report("online", online);
     const [first, second] = [sentTo("db-2"), sentTo("db-1")];
-    const id = await start(good.replace("    witness:", "    tokenMs: 30000\n    witness:"));
+    const id = await start(good.replace("tokenMs: 1000", "tokenMs: 30000"));
     await eventually(() => expect(sentTo("db-1")).toBe(second + 1));
     const sentAt = Date.now();
     await eventually(() => expect(Date.now() - sentAt).toBeGreaterThan(10_000));
@@ -367,7 +367,7 @@ describe("on a pair", () => {
 });
 
 it("undo reverts one deployment and keeps later ones, unless they conflict", async () => {
-  const token = (ms: number, yaml = good) => yaml.replace("    witness:", `    tokenMs: ${ms}\n    witness:`);
+  const token = (ms: number, yaml = good) => yaml.replace("tokenMs: 1000", `tokenMs: ${ms}`);
   const slow = (yaml: string) => yaml.replace("heartbeat: fast", "heartbeat: nlb");
   const early = await story.rig.deploy(token(2000));
   const { id } = await story.rig.deploy(token(2500));

@@ -17,6 +17,7 @@ const file = (database = "", group = ""): string => `version: 1
 mscs:
   data:
     nodes: [db-1, db-2]
+    tokenMs: 1000
     witness: witness-1
     fencing: { agent: fence_test, nodes: { db-1: { plug: db-1 }, db-2: { plug: db-2 } } }
     groups:

@@ -25,7 +25,7 @@ const byKeyword: readonly [RegExp, Note][] = [
   [/^(vrrp_)?version$|^native_ipv6$/, taken("One cluster serves IPv4 and IPv6, without VRRP.")],
   [
     /^(advert_int|(vrrp_)?down_timer_adverts)$/,
-    differs("A failed host is detected in 0.5 s. To change that, set heartbeat."),
+    differs("A failed host is detected in 2 s. To change that, set heartbeat."),
   ],
   [/check_unicast_src$/, taken("Only signed heartbeats of the cluster's hosts count.")],
   [/^accept$/, taken("Hosts always accept packets for a virtual IP.")],

@@ -9,7 +9,7 @@ export function settingWarning({ keyword, values }: Statement, parent: Statement
     case "vrrp_down_timer_adverts":
       return above(
         keyword === "advert_int" ? 1 : 3,
-        "A silent host now loses its clients after 0.5 s. If it should keep them through longer interruptions, set heartbeat.",
+        "A silent host now loses its clients after 2 s. If it should keep them through longer interruptions, set heartbeat.",
       );
     case "vrrp_startup_delay":
     case "vrrp_delay_after_boot":

@@ -7,7 +7,7 @@ export const riskCodes = {
     severity: "warn",
     impact:
       "A snapshot or a busy moment looks like a failure. It is serious on a pair of virtual machines, where a healthy node is fenced.",
-    causes: "The fleet file has no timing preset, or the machines were virtualized later.",
+    causes: "The timers are the defaults of version 0.6 or earlier, or the machines were virtualized later.",
     fix: "Set the preset that the entry names.",
     incident: "never",
   },
@@ -182,8 +182,9 @@ export const riskCodes = {
     title: "A NIC merges the frames that its host forwards",
     severity: "error",
     impact: "In direct mode, large requests crawl or stall, while health checks pass.",
-    causes: "Large receive offload (LRO) is on, as it is by default on VMware and Hyper-V.",
-    fix: "Run `ethtool -K NIC lro off`. To keep that, set `large-receive-offload: false` in netplan, or `ethtool.feature-lro off` in NetworkManager.",
+    causes:
+      "The agent could not turn large receive offload (LRO) off: it is outdated, the machine has neither ethtool nor Perl, or the driver refuses.",
+    fix: "Update the agent, install ethtool, or turn LRO off in the driver's options.",
     incident: "never",
   },
   "selinux-denies": {

@@ -1,6 +1,13 @@
 /** The pure functions that run in the planning thread, because a large fleet file keeps each of them busy for seconds. */
 import { revertedChanges } from "@bulkhead/core/plan";
-import { formatFleet, locateRefusals, mergeFleetFiles, parseFleet, replaceClusters } from "@bulkhead/spec";
+import {
+  formatFleet,
+  locateRefusals,
+  mergeFleetFiles,
+  parseFleet,
+  replaceClusters,
+  withEarlierDefaults,
+} from "@bulkhead/spec";
 import { makePlan } from "./make-plan.ts";
 
 /** Arguments and results are copied between threads, so they must be plain data. */
@@ -10,6 +17,7 @@ export const tasks = {
   withOnly: replaceClusters,
   undoneBy: revertedChanges,
   mergedText: mergeFleetFiles,
+  withEarlierDefaults,
   makePlan,
   locateRefusals,
 };

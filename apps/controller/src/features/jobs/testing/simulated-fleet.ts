@@ -25,6 +25,7 @@ export function simulatedYaml(ports: { web: number; shop: number }): string {
   const cluster = (name: "web" | "shop", vip: string): string => `
   ${name}:
     vips: [${vip}/24]
+    heartbeat: metal
     hosts: { ${members[name].map((host, index) => `${host}: { id: ${index + 1}, dedicatedIp: ${addressOf(host)}/24 }`).join(", ")} }
     rules:
       http: { ports: ${ports[name]}, protocol: tcp, affinity: none }`;
@@ -33,6 +34,7 @@ wlbs:${cluster("web", "10.77.0.100")}${cluster("shop", "10.77.0.101")}
 mscs:
   data:
     nodes: [db-1, db-2]
+    tokenMs: 1000
     witness: witness-1
     fencing: { agent: fence_ipmilan, parameters: { passwd_script: /etc/ipmi }, nodes: { db-1: { ip: 10.77.9.1 }, db-2: { ip: 10.77.9.2 } } }
     groups:
