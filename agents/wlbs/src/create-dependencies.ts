@@ -6,6 +6,7 @@ import { createHookLauncher, runCommand, runWithLongTimeout, systemClock } from 
 import { ListenerCache, readUnaccepted } from "@bulkhead/runtime/probes";
 import type { WlbsDependencies } from "./dependencies.ts";
 import { DriverThread } from "./driver/driver-thread.ts";
+import { Offloads } from "./link/offloads.ts";
 import { ping } from "./link/ping.ts";
 import { startMetricsServer } from "./metrics/metrics-server.ts";
 import { runCheck } from "./probes/run-check.ts";
@@ -32,6 +33,7 @@ export function createDependencies(program: URL): WlbsDependencies {
     forgetNeighbors,
     ping: (address) => ping(hookLauncher, address),
     solicit,
+    createOffloads: (context) => new Offloads(context, { run: runCommand, root: "/" }),
     hookLauncher,
     createWorkerSystem: (stateDir) => new Systemd(stateDir),
     reloadUnit: (unit) => reloadUnit(unit, runWithLongTimeout),

@@ -6,6 +6,7 @@ import type { CheckOutcome } from "@bulkhead/net";
 import type { Neighbors } from "@bulkhead/nft";
 import type { HookLauncher, Logger, MetricsAddress, ModuleContext } from "@bulkhead/runtime";
 import type { Driver, DriverListener } from "./driver/driver-types.ts";
+import type { Offloads } from "./link/offloads.ts";
 import type { MetricsServer } from "./metrics/metrics-server.ts";
 import type { WorkerSystem } from "./workers/worker-system.ts";
 
@@ -47,6 +48,7 @@ export interface WlbsDependencies {
   ping(address: string): Promise<Echoes>;
   /** Makes the kernel ask for the MAC of an IPv4 address. */
   solicit(address: string): void;
+  createOffloads(context: ModuleContext): Pick<Offloads, "use">;
   hookLauncher: HookLauncher;
   createWorkerSystem(stateDir: string): WorkerSystem;
   /** Returns why the reload failed, or null. Never rejects. */

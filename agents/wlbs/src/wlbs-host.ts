@@ -9,6 +9,7 @@ import { resolveSecrets } from "@bulkhead/core/secrets";
 import {
   classifyConnections,
   type DesiredState,
+  forwardsFrames,
   type HostProblem,
   type MemberView,
   type RuleView,
@@ -23,6 +24,7 @@ import type { DriverStatus, KernelSample, MainThreadEvent } from "./driver/drive
 import { findOwnHost } from "./find-own-host.ts";
 import { checkHooks } from "./hooks/check-hooks.ts";
 import { HookRunner } from "./hooks/hook-runner.ts";
+import type { Offloads } from "./link/offloads.ts";
 import { ReceptionWatch } from "./link/reception-watch.ts";
 import { ClientWatch } from "./probes/client-watch.ts";
 import { ListenerWatch } from "./probes/listener-watch.ts";
@@ -67,6 +69,7 @@ export class WlbsHost {
   readonly #listeners: ListenerWatch;
   readonly #clients: ClientWatch;
   readonly #link: ReceptionWatch;
+  readonly #offloads: Pick<Offloads, "use">;
   readonly #traffic = new TrafficTotals();
   readonly #samples = new NextRead();
   #policy: WlbsPolicy | null = null;
@@ -119,6 +122,7 @@ export class WlbsHost {
     );
     this.#listeners = new ListenerWatch(dependencies, clock);
     this.#clients = new ClientWatch(clock);
+    this.#offloads = dependencies.createOffloads(context);
     this.#link = new ReceptionWatch({
       clock,
       log,
@@ -150,6 +154,8 @@ export class WlbsHost {
     secrets: Record<string, string>,
   ): Promise<void> {
     const me = findOwnHost(policy, this.#context.node);
+    // Before the host takes clients, because some drivers reset the NIC for this.
+    if (this.#policy === null) await this.#useOffloads(policy);
     if (this.#policy === null && this.#store.isReturning) {
       await this.#link.listen(me.interface);
       this.#sendReception();
@@ -321,6 +327,7 @@ export class WlbsHost {
     await this.#workers.release(exitLimitMs);
     await this.#stopLoops();
     await this.#driver.release();
+    await this.#offloads.use(null);
     await this.#hooks.release(exitLimitMs);
     this.#store.remove();
   }
@@ -350,6 +357,7 @@ export class WlbsHost {
   async #sample(): Promise<void> {
     const onSampled = this.#samples.begin();
     this.#store.retry();
+    if (this.#policy) void this.#useOffloads(this.#policy);
     try {
       await this.#readKernel();
     } catch (error) {
@@ -385,8 +393,15 @@ export class WlbsHost {
   async #checkLink(sample: KernelSample | null): Promise<void> {
     const [policy, status] = [this.#policy, this.#driverStatus?.machine];
     if (!policy || !status) return;
-    const device = status.interface ?? findOwnHost(policy, this.#context.node).interface;
-    await this.#link.check({ policy, status, device }, sample);
+    await this.#link.check({ policy, status, device: this.#deviceUnder(policy) }, sample);
+  }
+
+  #deviceUnder(policy: WlbsPolicy): string {
+    return this.#driverStatus?.machine.interface ?? findOwnHost(policy, this.#context.node).interface;
+  }
+
+  #useOffloads(policy: WlbsPolicy): Promise<void> {
+    return this.#offloads.use(forwardsFrames(policy) ? this.#deviceUnder(policy) : null);
   }
 
   #sendReception(): void {

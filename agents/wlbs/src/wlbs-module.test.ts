@@ -391,3 +391,17 @@ describe("a shutdown", () => {
     expect(first.status().state).toBe("converged");
   });
 });
+
+test("a host needs LRO off in direct mode until it is released, even while its agent restarts", async () => {
+  using cluster = new TestCluster();
+  const direct = policyOf({ mode: "direct", clusterMac: null });
+  const host = await cluster.started("web-1", secrets, direct);
+  expect(cluster.offloadUses).toContain("eth0");
+  await cluster.pass(4_000);
+  await cluster.during(host.module.stop({ keepDataPlane: true }), 4_000);
+  expect(cluster.offloadUses).not.toContain(null);
+  await cluster.during(cluster.host("web-1").module.stop({ keepDataPlane: false }), 4_000);
+  expect(cluster.offloadUses.at(-1)).toBeNull();
+  await cluster.started("web-2");
+  expect(cluster.offloadUses.at(-1)).toBeNull();
+});

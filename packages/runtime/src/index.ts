@@ -12,6 +12,7 @@ export * from "./machine.ts";
 export * from "./next-read.ts";
 export * from "./observations.ts";
 export * from "./postgresql-packages.ts";
+export * from "./receive-offload.ts";
 export * from "./run-script.ts";
 export * from "./server-processes.ts";
 export * from "./service-module.ts";

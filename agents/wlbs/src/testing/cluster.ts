@@ -78,6 +78,8 @@ export interface TestHost {
 
 export class TestCluster {
   /** The most recent health check run by any host. */
+  /** The interfaces on which the host has asked for LRO to be off, with null for none. */
+  offloadUses: (string | null)[] = [];
   lastCheck: Parameters<WlbsDependencies["runCheck"]>[0] | null = null;
   /** The machines that the hosts see besides each other. */
   neighbors: Neighbors | null = null;
@@ -172,6 +174,7 @@ export class TestCluster {
           () => !segment.loses(addressOf(node), to) && !segment.loses(to, addressOf(node)),
         ),
       solicit() {},
+      createOffloads: () => ({ use: async (device) => void this.offloadUses.push(device) }),
       readForwardedPorts: async () => [],
       runCheck: async (check) => {
         this.lastCheck = check;

@@ -70,7 +70,7 @@ export const machineReport = z.object({
   updates: part(automaticUpdates.nullable()),
   /** The pauses that Corosync or the heartbeat thread logged in the last 30 days. */
   pauses: part(rows(z.object({ at: count.max(8.64e15), ms: count }))),
-  /** The NICs that merge received frames (LRO). Without ethtool, those whose driver does by default. Since 0.5, like `selinux`. */
+  /** The NICs that merge received frames (LRO). If the agent cannot tell, those whose driver does by default. Since 0.5, like `selinux`. */
   merging: part(rows(z.object({ nic: name, isCertain: z.boolean() }))).optional(),
   /** Null unless SELinux is enforcing. `domain` and `type` are SELinux types. The denials are those of the last day. */
   selinux: part(

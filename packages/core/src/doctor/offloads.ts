@@ -1,5 +1,6 @@
-/** In direct mode, a host forwards frames as it received them. One that its NIC has merged is then too large for the network. */
+/** In direct mode, the agent turns large receive offload off. This reports the NICs on which it could not. */
 import { defineMessages } from "../fleet/index.ts";
+import { forwardsFrames } from "../wlbs/index.ts";
 import { createRisk } from "./create.ts";
 import type { ReportValue } from "./machine-report.ts";
 import type { Member } from "./member.ts";
@@ -9,14 +10,14 @@ const say = defineMessages({
   "frames-merged": (node: string, nic: string, isCertain: boolean) => ({
     message: `Large requests can stall when ${node} forwards them: ${nic} ${isCertain ? "has" : "probably has"} large receive offload on.`,
     evidence: isCertain
-      ? ["ethtool reports large-receive-offload: on."]
-      : ["That is its driver's default, and ethtool is not installed."],
-    fix: `On ${node}, run "ethtool -K NIC lro off" for ${nic}, and turn it off in the network's configuration too.`,
+      ? ["The agent has not turned it off."]
+      : ["That is its driver's default, and the agent has no ethtool to turn it off."],
+    fix: `Update the agent of ${node}${isCertain ? `. If that doesn't help, turn the offload off in the options of the driver of ${nic}` : ", and install ethtool there"}.`,
   }),
 });
 
 export function forwardingAddress({ node, role, policy }: Member): string | undefined {
-  if (role !== "host" || policy.mode !== "direct" || policy.hosts.length < 2) return undefined;
+  if (role !== "host" || !forwardsFrames(policy)) return undefined;
   return policy.hosts.find((host) => host.node === node)?.dedicatedIp;
 }
 

@@ -34,7 +34,7 @@ export { hangMessage, step } from "./machine/step.ts";
 export { isMissedByPeers } from "./missed-by-peers.ts";
 export * from "./mode-requirements.ts";
 export * from "./on-demand.ts";
-export { forwardsLocal, isProbed } from "./policy.ts";
+export { forwardsFrames, forwardsLocal, isProbed } from "./policy.ts";
 export * from "./probe/rule-probes.ts";
 export * from "./query/codes.ts";
 export { type ConnectionClassifier, classifierOf, classifyConnections } from "./query/connections.ts";

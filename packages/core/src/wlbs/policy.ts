@@ -84,3 +84,8 @@ export function keepsSessions(rule: RulePorts & Pick<PortRule, "protocol" | "aff
 export function hasExceptions(rule: PortRule): boolean {
   return isSticky(rule) || keepsSessions(rule);
 }
+
+/** Any of its hosts can become the one that forwards to the others. */
+export function forwardsFrames({ mode, hosts }: WlbsPolicy): boolean {
+  return mode === "direct" && hosts.length > 1;
+}
