@@ -1,9 +1,10 @@
 /** Masks secrets in text that any program may have written, such as a log. */
 import { mask } from "../fleet/index.ts";
 import { literalsIn, maskText, secretParts } from "./literals.ts";
-import { literalRedactions, prefixMatchLength, quotedForms, redact } from "./redact.ts";
+import { type Author, literalRedactions, prefixMatchLength, quotedForms, redact } from "./redact.ts";
 
-export type Masker = (text: string) => string;
+/** By default, the text is not Bulkhead's. */
+export type Masker = (text: string, author?: Author) => string;
 
 /** Bulkhead's enrollment and API tokens, webhook signing secrets, and JSON Web Tokens. */
 const tokens = /bh1\.[\w.-]{16,}|bha_[\w-]{16,}|whsec_[\w+/=-]{16,}|eyJ[\w-]{8,}\.eyJ[\w.-]{8,}/g;
@@ -14,12 +15,13 @@ export function secretMasker(values: readonly string[]): Masker {
   const starts = [...redactions.keys()].map((value) => value.slice(0, prefixMatchLength));
   // One search rules out nearly all texts, which matters with many secrets and thousands of lines.
   const mayMatch = new RegExp(starts.map((start) => start.replace(/\W/g, "\\$&")).join("|"));
-  return (text) => maskText((mayMatch.test(text) ? redact(text, redactions) : text).replace(tokens, mask));
+  return (text, author = "other") =>
+    maskText((mayMatch.test(text) ? redact(text, redactions, author) : text).replace(tokens, mask));
 }
 
 /** Masks the literals of an intent or policy wherever `report` repeats them. */
-export function withoutLiteralsOf<T>(source: unknown, report: T): T {
-  return redact(report, literalRedactions(literalsIn(source).flatMap(spellingsOf)));
+export function withoutLiteralsOf<T>(source: unknown, report: T, author?: Author): T {
+  return redact(report, literalRedactions(literalsIn(source).flatMap(spellingsOf)), author);
 }
 
 /** The ways in which a program may write a value. */

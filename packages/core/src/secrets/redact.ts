@@ -1,6 +1,7 @@
 /** Removes known secret values from what nodes report. Programs repeat their parameters in error messages. */
 import { mask } from "../fleet/index.ts";
-import { secretParts } from "./literals.ts";
+import { secretParts, secretRanges } from "./literals.ts";
+import { ownWords } from "./own-words.ts";
 import { escapedForms, secretNameOf, secretReference } from "./references.ts";
 import { mapStrings, type StringLocation } from "./strings.ts";
 
@@ -36,17 +37,27 @@ const wholeWordBelow = 8;
 /** Pacemaker truncates long messages, so a prefix of this length also counts as a match. */
 export const prefixMatchLength = 12;
 
-/** Returns the same object if it contains none of the values. */
-export function redact<T>(report: T, redactions: Redactions): T {
+/** Who wrote a text. Bulkhead's sentences can still quote a program or a user. */
+export type Author = "bulkhead" | "other";
+
+/**
+ * Returns the same object if it contains none of the values. A secret such as `database` stays where Bulkhead uses it as a word, because
+ * readers know those sentences, and would read the secret from the gap.
+ */
+export function redact<T>(report: T, redactions: Redactions, author: Author = "bulkhead"): T {
   if (redactions.size === 0) return report;
   const values = [...redactions.keys()].sort((a, b) => b.length - a.length);
   return mapStrings(report, (text, place) => {
     const present = values.filter((value) => text.includes(value.slice(0, prefixMatchLength)));
     if (present.length === 0) return text;
     if (place.kind === "other" && mayBeName(text) && !isFreeText(text, place)) return text;
+    const isOwn = author === "bulkhead" && !isFromOthers(place);
     let result = "";
     for (let at = 0; at < text.length; ) {
-      const lengths = present.map((value) => matchLength(text, at, value));
+      const lengths = present.map((value) => {
+        const length = matchLength(text, at, value);
+        return length > 0 && isOwn && isUsedAsWord(text, at, length) ? 0 : length;
+      });
       const length = Math.max(...lengths);
       result += length === 0 ? text.charAt(at) : redactions.get(present[lengths.indexOf(length)] ?? "");
       at += Math.max(length, 1);
@@ -58,13 +69,41 @@ export function redact<T>(report: T, redactions: Redactions): T {
 /** Names, IDs, addresses and paths decide what Bulkhead does, so they stay as they are. */
 const mayBeName = (text: string): boolean => !/[\s=?&"']|:\/\//.test(text);
 
-function isFreeText(word: string, { key, parents }: StringLocation): boolean {
+function isFreeText(word: string, place: StringLocation): boolean {
   // Some objects have a code under these names.
-  if (/^(cause|reason|needs|clientFailure)$/.test(key) && /^[a-z][a-zA-Z-]*$/.test(word)) return false;
+  if (/^(cause|reason|needs|clientFailure)$/.test(place.key) && /^[a-z][a-zA-Z-]*$/.test(word)) return false;
+  return freeText.test(fieldOf(place));
+}
+
+/** The key of a string, or of the list that it is in. */
+function fieldOf({ key, parents }: StringLocation): string {
   const [list, owner = {}] = [parents.at(-1), parents.at(-2)];
   const [field = key] =
     (Array.isArray(list) && Object.entries(owner).find(([, value]) => value === list)) || [];
-  return freeText.test(field);
+  return field;
+}
+
+/** The fields with a program's output, or with a value that a user has configured. */
+const othersText =
+  /^(healthText|lastFailure|failureLog|output|said|error|wanted|expect|contains|bodyContains)$/;
+
+function isFromOthers(place: StringLocation): boolean {
+  if (place.kind !== "other" || othersText.test(fieldOf(place))) return true;
+  // These two names are also used for sentences. Here they are a value in the CIB, and the result of a probe.
+  const owner: { rule?: unknown; kind?: unknown } = place.parents.at(-1) ?? {};
+  if (place.key === "found") return "wanted" in owner;
+  const isProbeResult = owner.kind === "failing" || Object.keys(owner).sort().join() === "rule,text";
+  return place.key === "text" && isProbeResult;
+}
+
+/** Whether a match is one of Bulkhead's words, in a place where no program or user would write a password. */
+function isUsedAsWord(text: string, at: number, length: number): boolean {
+  const word = text.slice(at, at + length).trim();
+  if (!/^[A-Za-z]+$/.test(word)) return false;
+  const forms = `${word}|${word.charAt(0).toLowerCase()}${word.slice(1)}`;
+  if (!new RegExp(length < wholeWordBelow ? `\\s(${forms})\\s` : forms).test(ownWords)) return false;
+  if (/(=|passw(or)?d:? )["']?$/i.test(text.slice(Math.max(at - 12, 0), at))) return false;
+  return ![...secretRanges(text)].some(([start, end]) => start <= at && at < end);
 }
 
 function matchLength(text: string, at: number, value: string): number {

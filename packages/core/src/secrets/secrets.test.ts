@@ -10,6 +10,7 @@ import {
   redact,
   secretReference as ref,
   resolveSecrets,
+  secretMasker,
   secretsUsedBy,
   withoutLiteralsOf,
 } from "./index.ts";
@@ -162,4 +163,49 @@ describe("a program that repeats only the password", () => {
       expect(redact(report("Invented-7"), namedRedactions({ "url@1": value }))).toEqual(masked);
     },
   );
+});
+
+describe("a secret that is one of Bulkhead's words", () => {
+  const masked = <T>(secret: string, report: T): T => redact(report, literalRedactions([secret]));
+
+  it.each([
+    ["database", "Run bulkhead database backup data/sql. The databases have no replica."],
+    ["Replica", "Replica db-2 is behind."],
+    ["password", "Change the password in the device."],
+    ["postgres", "postgresql.service cannot read /var/lib/postgresql as the user postgres."],
+    ["certificate rotation 7", "The certificate expires soon."],
+  ])("%s stays in a sentence", (secret, text) => {
+    const report = { message: text, fix: text, found: text, steps: [{ at: 1, text }] };
+    expect(masked(secret, report)).toBe(report);
+    expect(secretMasker([secret])(text, "bulkhead")).toBe(text);
+  });
+
+  it("is masked in what programs and users have written", () => {
+    const report = (text: string): object[] => [
+      { healthText: text, lastFailure: text, failureLog: [text], output: text, error: text, args: [text] },
+      { rule: "http", text },
+      { node: "db-1", kind: "failing", text },
+      { wanted: text, found: text },
+    ];
+    expect(masked("database", report("login with database failed"))).toEqual(
+      report("login with ******** failed"),
+    );
+    expect(secretMasker(["database"])("login with database failed")).toBe("login with ******** failed");
+  });
+
+  it.each(["password=%", "--token %", "invalid password '%'", "postgres://app:%@db", "mysql -p%"])(
+    "is masked where a sentence quotes %s",
+    (quote) => {
+      const report = (value: string): object => ({
+        message: `The database failed: ${quote.replace("%", value)}`,
+      });
+      expect(masked("database", report("database"))).toEqual(report("********"));
+    },
+  );
+
+  it.each(["sunshine", "DATABASE", "database7", "primary database node"])("is not %s", (secret) => {
+    expect(masked(secret, { message: `login with ${secret} failed` })).toEqual({
+      message: "login with ******** failed",
+    });
+  });
 });

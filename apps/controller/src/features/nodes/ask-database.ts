@@ -64,7 +64,7 @@ export async function askDatabase<Request extends DatabaseRequest>(
     return {
       ok: false,
       code,
-      message: (password ? secretMasker([password])(message) : message).slice(0, 2_000),
+      message: (password ? secretMasker([password])(message, "bulkhead") : message).slice(0, 2_000),
     };
   const answer = readDatabaseAnswer<Request["ask"]>(request.ask, data);
   return answer.ok ? answer : { ok: false, code: "unreadable", message: answer.problem };

@@ -17,11 +17,12 @@ export function logLines(entries: readonly JournalEntry[], masked: Masker): LogL
     const isKey = /^[\w+/]+=*$/.test(text) && (inKey.has(source) || keyLineLengths.includes(text.length));
     if (isKey || text.endsWith("PRIVATE KEY-----")) inKey.add(source);
     else inKey.delete(source);
+    const maskLine: Masker = (line) => masked(line, source === "bulkhead-agent" ? "bulkhead" : "other");
     return {
       at,
       level,
-      source: escapeControls(masked(source)),
-      message: safeLine(isKey ? mask : text, masked, isCut),
+      source: escapeControls(masked(source, "bulkhead")),
+      message: safeLine(isKey ? mask : text, maskLine, isCut),
     };
   });
 }

@@ -59,7 +59,7 @@ export async function fetchLogs(
     const { entries, hasMore } = page.value;
     return { units, lines: logLines(entries.slice(-range.lines), masked), hasMore };
   }
-  const failure = code === "ok" && !page.ok ? page.problem : masked(message.slice(0, 1_000));
+  const failure = code === "ok" && !page.ok ? page.problem : masked(message.slice(0, 1_000), "bulkhead");
   const reason = code === "timeout" ? `${name} did not answer within ${timeoutMs / 1000} s.` : failure;
   return { refusals: [unavailable(name, { reason, fix: "Try again, or run journalctl on the machine." })] };
 }

@@ -150,9 +150,10 @@ export async function readReport(
   const report = code === "ok" ? readPatchReport(data) : null;
   if (!report?.ok) return null;
   const { failure, output, reboot, warnings = [] } = report.value;
+  const masker = secretMasker(secretsOn(node));
   const masked = plainOutput(output)
     .split("\n")
-    .map(secretMasker(secretsOn(node)))
+    .map((line) => masker(line))
     .join("\n");
   return {
     ...report.value,

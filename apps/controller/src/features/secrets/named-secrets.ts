@@ -120,11 +120,11 @@ export class NamedSecrets {
     return redact(report, this.#literalsOf(node));
   }
 
-  /** Masks the named secrets and the literals that these policies use. */
+  /** Masks the named secrets and the literals that these policies use, in a user's text. */
   withoutSecretsOf(policies: readonly (NodePolicy | undefined)[], text: string): string {
     const ids = secretsUsedBy(policies);
     const rows = this.#rows.filter((row) => ids.includes(secretId(row)));
-    return withoutLiteralsOf(policies, redact(text, namedRedactions(valuesOf(rows))));
+    return withoutLiteralsOf(policies, redact(text, namedRedactions(valuesOf(rows)), "other"), "other");
   }
 
   /** The named secrets and the literals that the node was given. */

@@ -28,7 +28,7 @@ export async function collectBundle(
     try {
       files.push({ ...file, text: await read() });
     } catch (error) {
-      omitted.push({ what: file.path, why: masked(errorText(error)) });
+      omitted.push({ what: file.path, why: masked(errorText(error), "bulkhead") });
     }
   }
   const bundle = { createdAt, files: [...files, ...ofNodes], omitted };

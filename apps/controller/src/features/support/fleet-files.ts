@@ -15,12 +15,12 @@ export interface FileSource {
 
 const latest = { limit: 50, before: null };
 
-/** Masks each string before it is quoted, so that the result is still valid JSON. */
+/** Masks each string before it is quoted, so that the result is still valid JSON. What programs printed was masked when it arrived. */
 export function jsonText(data: unknown, masked: Masker): string {
   // Most strings are names and states that occur many times.
   const done = new Map<string, string>();
   const safe = mapStrings(maskLiterals(data), (text) => {
-    const result = done.get(text) ?? masked(text);
+    const result = done.get(text) ?? masked(text, "bulkhead");
     done.set(text, result);
     return result;
   });
@@ -96,7 +96,7 @@ function about({
 function controllerLog({ recentLog }: Sources, masked: Masker): string {
   const lines = recentLog.records().map(({ at, level, message, fields: { err, ...fields } }) => {
     const error = err === undefined ? "" : `\n${(err instanceof Error && err.stack) || errorText(err)}`;
-    const text = safeLine(`${withFields(message, fields)}${error}`, masked);
+    const text = safeLine(`${withFields(message, fields)}${error}`, (line) => masked(line, "bulkhead"));
     return `${logLineText({ at, level, source: "controller", message: text }, new Date(at).toISOString())}\n`;
   });
   return lines.join("");
@@ -106,5 +106,9 @@ function controllerLog({ recentLog }: Sources, masked: Masker): string {
 async function fleetFile({ fleetCache, services }: Sources, masked: Masker): Promise<string> {
   const intent = fleetCache.applied?.plan.intent;
   if (!intent) return "# No fleet file has been applied.\n";
-  return await services.intent.format(mapStrings(maskLiterals(intent), masked));
+  return await services.intent.format(
+    mapStrings(maskLiterals(intent), (text, { kind }) =>
+      masked(text, kind === "other" ? "bulkhead" : "other"),
+    ),
+  );
 }

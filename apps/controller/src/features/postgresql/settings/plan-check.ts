@@ -55,7 +55,7 @@ async function checkChange(
       answer: await askDatabase(context, { node, timeoutMs, password }, request),
     })),
   );
-  const masked = password ? secretMasker([password]) : (text: string): string => text;
+  const masked = (text: string): string => (password ? secretMasker([password])(text, "bulkhead") : text);
   const refusal = (severity: Finding["severity"], text: RefusalText): Refusal => ({
     ...createRefusal("B-database", databaseObjects(database), text),
     severity,
