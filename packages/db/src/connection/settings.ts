@@ -93,13 +93,20 @@ export function readSettings(url: string): Settings {
   const parameters: Parameters = Object.fromEntries(Object.entries(all).filter(([, value]) => value));
   for (const [key, value = ""] of Object.entries(parameters)) checkParameter(key, value);
   const isSystem = parameters["sslrootcert"] === "system";
-  const sslmode = (parameters["sslmode"] ??= isSystem ? "verify-full" : "prefer");
+  const servers = serversOf(parameters);
+  // Unlike libpq, because a machine that poses as the database becomes an admin of the fleet.
+  const sslmode = (parameters["sslmode"] ??= isSystem || servers.some(isRemote) ? "verify-full" : "prefer");
   if (isSystem && sslmode !== "verify-full")
     throw new InvalidDatabaseUrl("sslrootcert=system requires sslmode=verify-full");
   if (parameters["sslnegotiation"] === "direct" && !/^(require|verify)/.test(sslmode))
     throw new InvalidDatabaseUrl("sslnegotiation=direct requires sslmode=require or stricter");
   const { user = userInfo().username, dbname: database = user } = parameters;
-  return { servers: serversOf(parameters), user, database, parameters };
+  return { servers, user, database, parameters };
+}
+
+/** False for a Unix socket and for loopback. */
+export function isRemote({ host, hostaddr }: Server): boolean {
+  return !/^(\/.*|localhost|127(\.\d+){3}|::1)$/.test(hostaddr || host);
 }
 
 /**

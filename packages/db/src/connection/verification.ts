@@ -1,5 +1,5 @@
 /** What a database URL makes the controller verify about the server. */
-import { readSettings } from "./settings.ts";
+import { isRemote, readSettings } from "./settings.ts";
 import { tlsOptions } from "./tls.ts";
 
 export interface ServerVerification {
@@ -11,9 +11,7 @@ export interface ServerVerification {
 export function serverVerification(url: string): ServerVerification {
   const { servers, parameters } = readSettings(url);
   const { sslmode = "" } = parameters;
-  const remote = servers.find(
-    ({ host, hostaddr }) => !/^(\/.*|localhost|127(\.\d+){3}|::1)$/.test(hostaddr || host),
-  );
+  const remote = servers.find(isRemote);
   if (remote === undefined) return { sslmode, verifies: "local" };
   if (sslmode === "verify-full") return { sslmode, verifies: "host" };
   // The other modes fall back to plain text.

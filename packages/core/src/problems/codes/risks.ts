@@ -235,7 +235,7 @@ export const riskCodes = {
     severity: "error",
     impact:
       "None, but another machine on the path can pose as the database. It is a warning if only the host name is unchecked.",
-    causes: "The URL of a remote database lacks `sslmode=verify-full`.",
+    causes: "The URL of a remote database sets a weaker `sslmode` than the default, `verify-full`.",
     fix: "See [the database's settings](../guides/database.md).",
     incident: "never",
   },
