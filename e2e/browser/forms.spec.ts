@@ -206,3 +206,24 @@ test("New service shows what each host answers for a URL, before the plan", asyn
   await expect(own.getByRole("group", { name: "Cluster web" })).toContainText("10.77.0.101/24");
   await own.context().close();
 });
+
+test("signing out asks about the draft, and leaves none in the browser", async ({ browser }) => {
+  // A request that is under way during the sign-out fails, which is no fault of the page.
+  const own = await signIn(browser, []);
+  await own.goto("/services/wlbs/edit?what=weights&cluster=web&name=http");
+  await own.getByLabel("Weight of web-1").fill("100");
+  await addToDraft(own);
+  await expect(own.getByRole("list", { name: "Changes in your draft" })).toBeVisible();
+  const stored = async (): Promise<string> => JSON.stringify((await own.context().storageState()).origins);
+  const signOut = async (answer: "accept" | "dismiss"): Promise<void> => {
+    own.once("dialog", (dialog) => void dialog[answer]());
+    await own.getByRole("button", { name: /^Account/ }).click();
+    await own.getByRole("menuitem", { name: "Sign out" }).click();
+  };
+  await signOut("dismiss");
+  expect(await stored()).toContain("web-1: 100");
+  await signOut("accept");
+  await expect(own).toHaveURL(/\/sign-in/);
+  expect(await stored()).not.toContain("web-1");
+  await own.context().close();
+});

@@ -4,6 +4,7 @@ import { MutationCache, QueryCache, QueryClient, QueryClientProvider } from "@ta
 import { type ReactNode, useState } from "react";
 import { isSignedOut } from "../auth-flow/session-change.ts";
 import { signInPath } from "../paths.ts";
+import { removeSecretDrafts } from "../stored-drafts.ts";
 import { isRefusedBy, toApiError } from "./errors.ts";
 import { makeClient, TRPCProvider } from "./trpc.ts";
 
@@ -19,9 +20,12 @@ export function redirectIfSignedOut(error: unknown): void {
     location.pathname.startsWith("/setup")
   )
     return;
-  void isSignedOut().then(
-    (hasExpired) => hasExpired && location.assign(signInPath(`${location.pathname}${location.search}`)),
-  );
+  void isSignedOut().then(async (hasExpired) => {
+    if (!hasExpired) return;
+    await removeSecretDrafts().finally(() =>
+      location.assign(signInPath(`${location.pathname}${location.search}`)),
+    );
+  });
 }
 
 function makeQueryClient(): QueryClient {

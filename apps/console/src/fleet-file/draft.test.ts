@@ -1,5 +1,6 @@
 /** Drafts in the browser's storage. */
 import { afterAll, beforeEach, expect, test, vi } from "vitest";
+import { removeSecretDrafts } from "../stored-drafts.ts";
 import { claimOwnerlessDraft, readDraft, saveDraft } from "./draft.ts";
 
 const draft = { yaml: "b: 1\n", changes: ["First"], base: { yaml: "a: 1\n", planHash: "1" }, at: 1 };
@@ -10,6 +11,10 @@ beforeEach(() => {
   items.clear();
   isFull = false;
   vi.stubGlobal("localStorage", {
+    get length() {
+      return items.size;
+    },
+    key: (index: number) => [...items.keys()][index] ?? null,
     getItem: (key: string) => items.get(key) ?? null,
     removeItem: (key: string) => items.delete(key),
     setItem: (key: string, value: string) => {
@@ -24,6 +29,19 @@ afterAll(() => void vi.unstubAllGlobals());
 test("each user has their own draft", () => {
   saveDraft("ada", draft);
   expect([readDraft("ada"), readDraft("bob")]).toEqual([draft, null]);
+});
+
+test("an expired session takes only the drafts with a password with it", async () => {
+  const withPassword = (value: string): string =>
+    `mscs: { data: { fencing: { parameters: { password: "${value}" } } } }`;
+  const kept = { ...draft, yaml: withPassword("${secret:ipmi}") };
+  saveDraft("ada", kept);
+  saveDraft("bob", { ...draft, yaml: withPassword("Invented") });
+  saveDraft("eve", { ...draft, previous: withPassword("Invented") });
+  saveDraft("joe", { ...draft, yaml: `${withPassword("Invented")} }` });
+  await removeSecretDrafts();
+  expect([...items.keys()]).toEqual(["bulkhead.draft.of.ada"]);
+  expect(readDraft("ada")).toEqual(kept);
 });
 
 test("a draft that does not fit stays usable and is marked as unsaved", () => {

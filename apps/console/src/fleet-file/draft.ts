@@ -1,4 +1,5 @@
-/** Stores each user's draft of the fleet file in localStorage, where all tabs share it, until it is applied or discarded. */
+/** Stores each user's draft of the fleet file in localStorage, where all tabs share it, until it is applied or discarded, or the user signs out. */
+import { draftKeyPrefix } from "../stored-drafts.ts";
 
 /** A current or past version of the deployed fleet file. */
 export interface Revision {
@@ -21,7 +22,7 @@ export interface Draft {
   isUnsaved?: true;
 }
 
-const keyOf = (user: string) => `bulkhead.draft.of.${user}`;
+const keyOf = (user: string) => `${draftKeyPrefix}.of.${user}`;
 /** Version 0.2 stored up to two drafts, without their owner. */
 const ownerlessKeys = ["bulkhead.draft", "bulkhead.draft.earlier"];
 
