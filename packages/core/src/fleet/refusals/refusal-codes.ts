@@ -79,8 +79,7 @@ const planCodes = {
     "Bulkhead [backs up](../guides/postgresql-backups.md) one replicated database per group and stanza, on a machine outside the front tier and the pair. Warning: the plan changes a repository's key.",
   "B-database":
     "Both nodes' PostgreSQL accepts the [settings and clients](../guides/postgresql-settings.md), they lock no connected client out, and the [source](../guides/postgresql-move-in.md) can be followed. Warning: a node could not be asked.",
-  "B-pair-rename":
-    "Warning: a node goes from one pair straight to another, as when a running pair is renamed.",
+  "B-pair-rename": "No node goes from one pair straight to another, so a running pair cannot be renamed.",
   "B-trial": "Warning: a new resource cannot be tried without a risk to the running services.",
   "B-ignored": "Warning: a field that the rule's mode ignores.",
   "B-probe": "Warning: a TCP probe for a UDP rule.",

@@ -6,11 +6,12 @@ import { sampleIntent } from "../testing/sample.ts";
 const deployed = deployedPlan();
 const renamed = { ...sampleIntent(), mscs: { store: pairOf(sampleIntent()) } };
 
-it("warns that renaming a running pair can split it", () => {
-  const { refusals } = replan(deployed, renamed);
+it("refuses to rename a running pair, which can split it", () => {
+  const { plan, refusals } = replan(deployed, renamed);
+  expect(plan).toBeNull();
   expect(refusals.filter(({ rule }) => rule === "B-pair-rename")).toMatchObject([
     {
-      severity: "warn",
+      severity: "error",
       message: expect.stringContaining("db-1 and db-2 from the running pair data to store"),
     },
   ]);
@@ -19,5 +20,5 @@ it("warns that renaming a running pair can split it", () => {
 it("says nothing about an edit, or about a new pair on nodes that were released before", () => {
   const released = replan(deployed, { ...sampleIntent(), mscs: {} }).plan ?? deployed;
   const reports = [replan(deployed, edited(sampleIntent(), pairEdit)), replan(released, renamed)];
-  expect(reports.flatMap(verdicts)).not.toContain("warn B-pair-rename");
+  expect(reports.flatMap(verdicts).join()).not.toContain("B-pair-rename");
 });

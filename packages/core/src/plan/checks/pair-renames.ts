@@ -1,11 +1,11 @@
-/** Warns about a node that goes from one pair straight to another, which is what renaming a pair does. */
+/** Refuses a node that goes from one pair straight to another, which is what renaming a pair does. */
 import { defineMessages } from "../../fleet/index.ts";
-import { type RefusalMessage, refs, warning } from "../refusals.ts";
+import { type RefusalMessage, refs, refusal } from "../refusals.ts";
 import type { Intent } from "../types.ts";
 
 const say = defineMessages({
   "pair-renamed": (old: string, name: string, moved: string[]) =>
-    warning("B-pair-rename", [["mscs-cluster", name]], {
+    refusal("B-pair-rename", [["mscs-cluster", name]], {
       message: `This plan moves ${moved.join(" and ")} from the running pair ${old} to ${name}, which can split the pair and stop its services`,
       reason:
         "Corosync's key and certificates belong to the pair's name. Nodes get them one at a time, so the other node can fence the first one.",
