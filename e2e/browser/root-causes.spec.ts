@@ -156,7 +156,11 @@ test.describe("with PgBouncer, and without units", () => {
 
   async function deploy(yaml: string): Promise<void> {
     const plan = await mutate<{ id: string; hash: string }>("plans.create", { yaml });
-    const { id } = await mutate<{ id: string }>("deployments.start", { planId: plan.id, hash: plan.hash });
+    const { id } = await mutate<{ id: string }>("deployments.start", {
+      planId: plan.id,
+      hash: plan.hash,
+      confirm: true,
+    });
     await expect
       .poll(() => query("deployments.get", { id }), { timeout: 50_000 })
       .toMatchObject({ state: "done" });

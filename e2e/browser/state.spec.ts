@@ -125,7 +125,7 @@ test("every host is stopped, and a button starts them", async () => {
 });
 
 test("a rule is disabled, and a button enables it", async () => {
-  await command("wlbs", "disable", "web", "all:80");
+  await command("wlbs", "disable", "web", "all:80", "--yes");
   await expectState("web/http", "off", null);
   await repair("web/http", "Enable web/http", "Enable rule on all hosts");
 });

@@ -272,7 +272,11 @@ export async function applyEdited(edit: (yaml: string) => string): Promise<Deplo
   });
   if (plan.report.plan === null)
     throw new Error(`The plan was rejected: ${JSON.stringify(plan.report.refusals)}`);
-  const { id } = await mutate<{ id: string }>("deployments.start", { planId: plan.id, hash: plan.hash });
+  const { id } = await mutate<{ id: string }>("deployments.start", {
+    planId: plan.id,
+    hash: plan.hash,
+    confirm: true,
+  });
   return until(
     "the deployment to finish",
     async () => {

@@ -20,6 +20,13 @@ export const acceptedChanges: readonly AcceptedChange[] = [
     ],
   },
   {
+    reason:
+      "On a node, these ended a service or a protection without the confirmation that the controller asks for.",
+    changes: ["offline", "recopy", "evict", "rebuild", "confirm-off"].map(
+      (name) => `bulkhead-agent mscs ${name} > --yes: now required`,
+    ),
+  },
+  {
     reason: "mscs.agentForm shares its type with the fleet file's fields, and never returned this key.",
     changes: ["> later: removed"],
   },

@@ -16,6 +16,8 @@ interface Change {
   /** The hash of the plan that `yaml` was derived from. */
   base: string | null;
   secrets: readonly NewSecret[];
+  /** Confirms the plan's removals, if it has any. */
+  yes?: boolean;
   /** Called after a valid plan has been shown. Rejects to stop. */
   confirm: () => Promise<void>;
 }
@@ -37,7 +39,8 @@ export async function deployWithSecrets(session: Session, change: Change): Promi
     // A plan needs its secrets.
     for (const secret of secrets) await api.secrets.set.mutate(secret);
     const plan = await api.plans.create.mutate({ yaml, base, brief: true });
-    return await runPlan(session, plan, { wait: true, yes: true, rollback: true, override: [], confirm });
+    const yes = change.yes === true || !plan.report.endings?.length;
+    return await runPlan(session, plan, { wait: true, yes, rollback: true, override: [], confirm });
   } finally {
     if (!isConfirmed) {
       const added = secrets.filter((one) => !replaced.includes(one));

@@ -67,8 +67,8 @@ export async function runPlan(
   }
   printRemovals(plan, "stderr");
   if (!session.json()) printReport(false, plan, () => `${planText(plan)}\n`);
-  await confirm?.();
   if (!yes) await confirmRisks(plan);
+  await confirm?.();
   const api = session.api();
   const started = await api.deployments.start.mutate({
     planId: plan.id,
@@ -76,6 +76,7 @@ export async function runPlan(
     override,
     rollback,
     comment,
+    confirm: Boolean(plan.report.endings?.length),
   });
   const finished = wait ? await waitForDeployment(api, started) : started;
   if (!session.json()) printReport(false, finished, deploymentText);

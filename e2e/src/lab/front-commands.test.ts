@@ -64,7 +64,7 @@ describe.skipIf(!tiers.includes("front"))("front tier commands", { tags: "long" 
     }
   });
 
-  it("warns before the last host leaves a rule, also on the host itself", async ({ onTestFinished }) => {
+  it("asks before the last host leaves a rule, also on the host itself", async ({ onTestFinished }) => {
     onTestFinished(async () => {
       await command(0, "enable", "web", "all:80");
       await until("all hosts to serve", () => servedBy(webHosts));
@@ -78,8 +78,11 @@ describe.skipIf(!tiers.includes("front"))("front tier commands", { tags: "long" 
     const declined = "echo no | script -qec 'bulkhead-agent wlbs disable all:80' /dev/null";
     const local = await inNode("web-3", ["sh", "-c", declined]);
     expect(local).toMatchObject({ code: 1, stdout: expect.stringMatching(warning) });
+    const script = await inNode("web-3", ["bulkhead-agent", "wlbs", "disable", "all:80"]);
+    expect(script).toMatchObject({ code: 1, stderr: expect.stringContaining("add --yes") });
+    expect(await command(1, "disable", "web:web-3", "all:80")).toContain("add --yes");
     expect((await spread(5)).failed).toBe(0);
-    expect(await command(0, "disable", "web:web-3", "all:80")).toMatch(warning);
+    expect(await command(0, "disable", "web:web-3", "all:80", "--yes")).toMatch(warning);
   });
 
   it("moves a single-host rule to the next priority and back", async () => {

@@ -163,7 +163,7 @@ describe.skipIf(!tiers.includes("back"))("pair recovery", () => {
     await power("heal", "db-2");
     await asksForConfirmation();
     expect(await serves()).toBe(false);
-    await sh("db-2", "/opt/bulkhead/bin/bulkhead-agent mscs confirm-off db-1");
+    await sh("db-2", "/opt/bulkhead/bin/bulkhead-agent mscs confirm-off db-1 --yes");
     expect(await serves()).toBe(true);
 
     await power("heal", "db-1");

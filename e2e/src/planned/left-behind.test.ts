@@ -17,11 +17,12 @@ it("names a slot and unlogged tables in what-if, the plans and the move", async 
     for (const node of nodes) await sql(node, "SELECT pg_drop_replication_slot('feed'); DROP TABLE cache");
   });
   for (const text of ["slot feed", "unlogged"]) await expect.poll(problems, patience).toContain(text);
+  expect(await cli(1, "move", "sql")).toMatch(/unlogged tables in shop.*add --yes/s);
   for (const command of [
     `mscs what-if data --node-loss ${primary}`,
     "patch data --no-update --reboot always --dry-run",
     "drill data --dry-run",
-    "move sql",
+    "move sql --yes",
   ])
     expect(await cli(0, ...command.split(" ")), command).toMatch(/unlogged tables in shop.*slot feed/s);
 });

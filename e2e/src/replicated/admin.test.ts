@@ -214,7 +214,7 @@ it("closes the gap in the archive that a move leaves while archiving fails", asy
   await restart();
   expect(await commits(unique())).toBe(true);
   const segment = await sql(primary, "SELECT pg_walfile_name(pg_switch_wal() - 1)");
-  await mscs("move", "data:sql");
+  await mscs("move", "data:sql", "--yes");
   await expect.poll(problems, patience).toContain("The WAL archive has a gap");
   for (const node of nodes)
     await asAdmin(node, `mkdir '${scratch}/the archive'; cp $etc/environment ${scratch}/etc`);

@@ -56,7 +56,7 @@ it("names an access rule, a certificate and a library that the replica lacks, an
   expect(await problems()).toContain(`only ${primary} has the rule at pg_hba.conf`);
   expect(await problems()).toContain(`ssl is 'off' on ${replica}`);
   expect(await isProtected()).toBe(false);
-  await mscs("move", "data:sql");
+  await mscs("move", "data:sql", "--yes");
 });
 
 it("refuses a second server with the same port and data directory", async () => {

@@ -12,7 +12,14 @@ export interface Deployment {
 
 export async function startDeployment(yaml: string, options: { rollback?: boolean } = {}): Promise<string> {
   const plan = await mutate<{ id: string; hash: string }>("plans.create", { yaml });
-  return (await mutate<Deployment>("deployments.start", { planId: plan.id, hash: plan.hash, ...options })).id;
+  return (
+    await mutate<Deployment>("deployments.start", {
+      planId: plan.id,
+      hash: plan.hash,
+      confirm: true,
+      ...options,
+    })
+  ).id;
 }
 
 export const untilDeployment = (id: string, what: string, isMet: (deployment: Deployment) => boolean) =>

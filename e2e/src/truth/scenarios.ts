@@ -186,7 +186,7 @@ export const insideScenarios: readonly Scenario[] = [
     kind: "planned",
     tier: "front",
     async run(steps) {
-      await steps.command("wlbs", "disable", "web", "all:80");
+      await steps.command("wlbs", "disable", "web", "all:80", "--yes");
       await steps.hold();
       await steps.command("wlbs", "enable", "web", "all:80");
     },

@@ -364,6 +364,8 @@ export interface ApiContext {
         comment?: string | undefined;
         /** False keeps a change that stops a service from working. */
         rollback?: boolean | undefined;
+        /** Without it, a plan that removes something is refused with B-confirm. */
+        confirm: boolean;
       },
     ): Promise<DeploymentView | { refusals: Refusal[] }>;
     /** Also takes a prefix of the ID. Refusal: B-deployment-id. */

@@ -46,7 +46,10 @@ mscs:
 function plan(yaml: string, parent: Parameters<typeof planFleet>[0]["parent"]) {
   const parsed = parseFleet(yaml);
   if (!parsed.ok) expect.fail(JSON.stringify(parsed.problems));
-  const inventory = { ...sampleInventory(), secrets: [{ cluster: "data", id: "key@1" }] };
+  const inventory = {
+    ...sampleInventory(),
+    secrets: ["key@1", "other@1"].map((id) => ({ cluster: "data", id })),
+  };
   const report = planFleet({ intent: parsed.intent, inventory, parent });
   return { ...report, plan: report.plan ?? expect.fail(JSON.stringify(report.refusals)) };
 }
@@ -61,6 +64,7 @@ function removals(from: string | RegExp, to: string) {
 
 it.each([
   [/ +backup:.*\n/, "", ['"backup" from data/sql']],
+  ["secret:key", "secret:other", ["the backup key of data/sql"]],
   [/ +clients:.*\n/, "", ['"clients" from data/sql/db']],
   ["10.78.0.0/24", "10.79.0.0/24", ['a part of "clients" from data/sql/db']],
   [/ +tlsCaFile:.*\n/, "", ['"tlsCaFile" from data/sql/db']],

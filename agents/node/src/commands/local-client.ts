@@ -30,8 +30,8 @@ export async function ask(
   request: LocalRequest,
   options: AskOptions = {},
 ): Promise<void> {
-  const { warningsQuery, yes, json } = options;
-  if (warningsQuery && !(await confirmOutage(socketPath, warningsQuery, !yes && !json))) {
+  const { warningsQuery } = options;
+  if (warningsQuery && !(await confirmOutage(socketPath, warningsQuery, options))) {
     writeLine("Nothing was changed.", "stderr");
     process.exitCode = exitCodes.failed;
     return;

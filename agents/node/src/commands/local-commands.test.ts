@@ -41,7 +41,7 @@ it.each([
     object: { kind: "group", name: "sql" },
     to: "db-2",
   },
-  { typed: ["offline", "sql/ip"], verb: "offline", object: { kind: "resource", name: "sql/ip" } },
+  { typed: ["offline", "sql/ip", "--yes"], verb: "offline", object: { kind: "resource", name: "sql/ip" } },
   { typed: ["pause", "db-1", "drain"], verb: "pause", object: { kind: "node", name: "db-1" }, mode: "drain" },
   {
     typed: ["move", "data/sql", "--to", "data:DB-2"],

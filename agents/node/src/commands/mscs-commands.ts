@@ -57,10 +57,11 @@ export function addMscsCommands(program: Command, socket: string): void {
 
 function addVerb(mscs: Command, verb: Verb, socket: string): void {
   const added = mscs.command(usageOf(verb)).description(pairCommandSpec(verb.verb).help);
-  const { stopsServing, toHelp } = pairCommandSpec(verb.verb);
-  if (stopsServing) added.option(...yesOption);
+  const { stopsServing, toHelp, confirm } = pairCommandSpec(verb.verb);
+  // Only a pause is usually harmless. The others always end a service or a protection.
+  if (verb.verb === "pause") added.option(...yesOption);
+  else if (confirm !== undefined) added.requiredOption("--yes", confirm);
   if (toHelp) added.option("--to <node>", toHelp);
-  if (verb.name === "promote") added.requiredOption("--yes", pairCommandSpec(verb.verb).confirm);
   added
     .option("--deadline <seconds>", "report the operation as overdue after this time")
     .option("--no-wait", "return as soon as the operation has started")

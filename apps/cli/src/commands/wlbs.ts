@@ -40,7 +40,7 @@ Examples:
   bulkhead wlbs query web
   bulkhead wlbs drainstop web:web-2 --deadline 5m
   bulkhead wlbs drainstop web:web-2 --wait --timeout 10m && ssh web-2 reboot
-  bulkhead wlbs disable web all:8080
+  bulkhead wlbs disable web all:8080 --yes
   bulkhead wlbs filter web --from 192.0.2.9:4711 --to 10.0.0.100:443
 
 With --json, every command prints a single JSON value.

@@ -148,7 +148,15 @@ function ValidPlan({
   const [comment, setComment] = useState(suggestedComment);
   const [rollback, setRollback] = useState(true);
   const { endings = [] } = plan.report;
-  const send = () => apply.mutate({ planId: plan.id, hash: plan.hash, override, comment, rollback });
+  const send = () =>
+    apply.mutate({
+      planId: plan.id,
+      hash: plan.hash,
+      override,
+      comment,
+      rollback,
+      confirm: endings.length > 0,
+    });
   const names = changes.map((change) => change.node).sort(compareNames);
   const isRetry = plan.report.refusals.some(({ rule }) => rule === "B-retry");
   const blocked =

@@ -46,7 +46,7 @@ async function post(path: string, body: unknown): Promise<Response> {
 }
 
 const order = (verb: string, host: string) =>
-  post("/trpc/wlbs.command", { json: { cluster: "web", verb, host } });
+  post("/trpc/wlbs.command", { json: { cluster: "web", verb, host, confirm: true } });
 
 /** Timers are paused until the nodes report again. Otherwise the jump would make them all appear offline. */
 async function jumpTo(at: number): Promise<void> {

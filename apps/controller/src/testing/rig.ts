@@ -122,7 +122,11 @@ async function joinNode(rig: Rig, name: string): Promise<FakeAgent> {
 async function deploy(rig: Rig, yaml: string): Promise<DeploymentView> {
   const plan = await rig.mutate<Outputs["plans"]["create"]>("plans.create", { yaml });
   if (!plan.data.report.plan) throw new Error(JSON.stringify(plan.data));
-  const order = { planId: plan.data.id, hash: plan.data.hash };
+  const order = {
+    planId: plan.data.id,
+    hash: plan.data.hash,
+    confirm: Boolean(plan.data.report.endings?.length),
+  };
   const deployment = await rig.mutate<DeploymentView>("deployments.start", order);
   if (deployment.status !== 200) throw new Error(deployment.message);
   return await ended(rig, deployment.data.id);

@@ -164,6 +164,7 @@ async function applyFleetFile(options: BringUpOptions): Promise<void> {
   const started = await mutate<{ id: string } | { refusals: Refusal[] }>("deployments.start", {
     planId: plan.id,
     hash: plan.hash,
+    confirm: true,
   });
   if ("refusals" in started) throw new Error(`The deployment was rejected: ${explain(started.refusals)}`);
   const ended = await until("the deployment to finish", () => finishedDeployment(started.id), {

@@ -17,6 +17,8 @@ const startInput = z.object({
   comment: commentInput.optional(),
   /** False keeps a change that stops a service from working. */
   rollback: z.boolean().optional(),
+  /** Required if the plan removes a service or a protection, which `report.endings` lists. */
+  confirm: z.boolean().default(false),
 });
 
 /** The ID, or a unique prefix of it. */

@@ -45,7 +45,7 @@ export const wlbs = router({
     .input(z.strictObject({ cluster: nameInput, worker: nameInput, to: nameInput.nullable().default(null) }))
     .mutation(async ({ ctx, input }) => unwrap(await ctx.wlbs.moveWorker(ctx.actor, input))),
 
-  /** Names the services that a command would leave without a working host. It sends nothing. Empty if the command would be refused. */
+  /** Names the services that a command would leave without a working host. It sends nothing. With any, `command` needs `confirm`. Empty if it would be refused for another reason. */
   warnings: needs("see", "cluster")
     .input(commandInput)
     .query(({ ctx, input }) => unwrap(ctx.wlbs.warnings(input))),

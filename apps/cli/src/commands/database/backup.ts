@@ -16,7 +16,7 @@ import type { Session } from "../../session.ts";
 import { writeLine } from "../../terminal.ts";
 import { backupKeyFor, secretsOfKey, showKey } from "./backup-key.ts";
 import { type Database, findDatabase, idOf, targetOf } from "./find.ts";
-import { askUnless, reportJob } from "./job.ts";
+import { askUnless, confirmLoss, reportJob } from "./job.ts";
 import { followFirstBackup } from "./waiting.ts";
 
 export interface BackupOptions {
@@ -85,6 +85,7 @@ async function setUp(
     yaml: withFleetData(current.yaml, stanza === undefined ? changed : withStanza(changed, target, stanza)),
     base: current.planHash,
     secrets,
+    yes,
     async confirm(): Promise<void> {
       await askUnless(yes);
       showKey(key);
@@ -103,7 +104,11 @@ async function changeStanza(
     yaml: withFleetData(current.yaml, withStanza(readFleetData(current.yaml), targetOf(database), stanza)),
     base: current.planHash,
     secrets: [],
-    confirm: () => askUnless(yes),
+    yes,
+    confirm: () =>
+      confirmLoss(yes, [
+        `${idOf(database)} can then be restored only from the backups in the stanza ${stanza}.`,
+      ]),
   });
   await reportSetup(session, database, { deployment });
 }

@@ -39,6 +39,7 @@ export async function carryOver(
       yaml: withFleetData(current.yaml, withCarryOver(readFleetData(current.yaml), target, plan)),
       base: current.planHash,
       secrets: [],
+      yes,
       confirm: () => askUnless(yes),
     });
     if (deployment?.state === "done") plan = await compare();

@@ -206,7 +206,9 @@ describe("backup", () => {
 
   it("changes the stanza, and says at once if that one has another database", async () => {
     views({ backup: managed }, { backup: { ...managed, obstacle: "It has another database." } });
-    const { code, err } = await bulkhead("database backup sql --stanza moved");
+    expect((await bulkhead("database backup sql --stanza moved")).err).toContain("add --yes");
+    expect(sent("deployments.start")).toEqual([]);
+    const { code, err } = await bulkhead("database backup sql --stanza moved --yes");
     expect([code, err]).toEqual([1, expect.stringContaining("none is taken. It has another database.")]);
     expect(valueAt(planned(), [...group, "backup", "stanza"])).toBe("moved");
   });
@@ -258,6 +260,16 @@ it.each([
   expect([...sent(`databases.${verb}`), ...sent("deployments.start")]).toEqual([]);
   expect((await bulkhead(`${line} --yes`, "pw")).code).toBe(0);
   expect(sent(`databases.${verb}`)).toMatchObject([{ ...target, ...request }]);
+});
+
+it("a cutover needs --yes in a script", async () => {
+  views({ following: { source: "old", state: "streaming", lagBytes: 0 } });
+  expect(await bulkhead("database cutover sql")).toMatchObject({
+    code: 1,
+    err: expect.stringContaining("for good"),
+  });
+  expect(sent("databases.cutOver")).toEqual([]);
+  expect((await bulkhead("database cutover sql --yes")).code).toBe(0);
 });
 
 it("follow takes a database with its own data offline, and back online if the copy is refused", async () => {

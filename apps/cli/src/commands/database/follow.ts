@@ -61,6 +61,7 @@ export async function follow(session: Session, service: string, options: FollowO
     yaml: withFleetData(current.yaml, edited),
     base: current.planHash,
     secrets,
+    yes,
     confirm: () => (needsCopy ? confirmLoss(yes, replacementText(database)) : askUnless(yes)),
   });
   if (deployment === null) return;

@@ -3,6 +3,7 @@
 import type { JobView } from "@bulkhead/api";
 import { shellWord } from "@bulkhead/core/fleet";
 import { shortHash } from "@bulkhead/core/format";
+import { needsYes } from "../../confirm-outage.ts";
 import { Failure } from "../../failure.ts";
 import { print } from "../../output.ts";
 import { confirmYes, isInteractive } from "../../prompt.ts";
@@ -10,19 +11,16 @@ import type { Session } from "../../session.ts";
 import { fitted, writeLine } from "../../terminal.ts";
 import { followJob } from "../patch/follow.ts";
 
-/** Asks on a terminal. A script continues, as it does for a deployment. */
-export async function askUnless(yes: boolean, effect = ""): Promise<void> {
-  if (yes || !isInteractive() || (await confirmYes(`${effect} Continue? Type "yes":`.trim()))) return;
+/** For a change that ends nothing. A script continues, as it does for such a deployment. */
+export async function askUnless(yes: boolean): Promise<void> {
+  if (yes || !isInteractive() || (await confirmYes('Continue? Type "yes":'))) return;
   throw new Failure("Nothing was changed.", { wantsHint: false });
 }
 
-/** For what can lose data. A script needs --yes. */
+/** For what can lose data, or ends a service or a protection. A script needs --yes. */
 export async function confirmLoss(yes: boolean, consequences: readonly string[]): Promise<void> {
   for (const line of consequences) writeLine(line, "stderr");
-  if (!yes && !isInteractive())
-    throw new Failure("Nothing was changed. To continue without being asked, add --yes.", {
-      wantsHint: false,
-    });
+  if (!yes && !isInteractive()) throw needsYes();
   await askUnless(yes);
 }
 

@@ -4,7 +4,7 @@ import { bytes } from "@bulkhead/core/format";
 import { timeText } from "../../output.ts";
 import type { Session } from "../../session.ts";
 import { type Database, idOf, targetOf } from "./find.ts";
-import { askUnless, confirmLoss, reportJob } from "./job.ts";
+import { confirmLoss, reportJob } from "./job.ts";
 
 export async function restore(
   session: Session,
@@ -41,7 +41,7 @@ export async function cutOver(
       "- Commits that have not arrived from the source are lost.",
       "- If the source is still running, or starts again, both take writes. Make sure that it cannot.",
     ]);
-  else if (database.following) await askUnless(yes, effect);
+  else if (database.following) await confirmLoss(yes, [effect]);
   const request = { ...targetOf(database), isSourceLost };
   await reportJob(session, await session.api().databases.cutOver.mutate(request));
 }

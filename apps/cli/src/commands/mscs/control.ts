@@ -42,7 +42,7 @@ export function addVerb(command: Command, session: Session, verb: MscsVerb): voi
         .default("none"),
     );
   if (confirm !== undefined || closesConnections(verb))
-    command.option("--yes", confirm ?? "do not ask about warnings");
+    command.option("--yes", confirm ?? "continue despite warnings, for example that the move loses data");
   if (closesConnections(verb))
     command.addOption(
       new Option("--long-transactions <choice>", "what to do if one outlasts the pause of PgBouncer").choices(

@@ -3,8 +3,9 @@ import type { WlbsCluster } from "@bulkhead/api/conditions";
 import { affectedUsersText } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
 import { linksOf, serviceId, strandedRules } from "@bulkhead/core/services";
+import { wlbsCommand } from "@bulkhead/core/wlbs";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
-import { useMutation } from "@tanstack/react-query";
+import { useMutation, useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { ActionForm } from "../../actions/action-form.tsx";
 import { DeadlineField } from "../../actions/deadline-field.tsx";
@@ -34,28 +35,41 @@ function ActionBody({ action, cluster, onClose }: ActionDialogProps & { action: 
   const trpc = useTRPC();
   const command = useMutation(trpc.wlbs.command.mutationOptions());
   const [deadlineS, setDeadlineS] = useState<number | null>(null);
-  const order = action.hasDeadline ? { ...action.order, deadlineS } : action.order;
+  const request = action.hasDeadline ? { ...action.order, deadlineS } : action.order;
   const services = useFleet()?.services ?? [];
-  const nodes = order.host ? [order.host] : cluster.hosts.map(({ node }) => node);
+  const nodes = request.host ? [request.host] : cluster.hosts.map(({ node }) => node);
   const stranded = strandedRules(
     { cluster: cluster.name, rules: cluster.rules },
-    { verb: order.verb, target: order.target ?? null, nodes },
+    { verb: request.verb, target: request.target ?? null, nodes },
     (rule) => services.find(({ id }) => id === serviceId(cluster.name, rule.name))?.nodes ?? [],
   );
   const users = affectedUsersText(
     linksOf(services),
     stranded.map(({ name }) => serviceId(cluster.name, name)),
   );
+  // The controller also knows the workers. Its list is renewed, because it refuses an outage that is not confirmed.
+  const { data: known = [] } = useQuery(
+    trpc.wlbs.warnings.queryOptions(action.order, {
+      enabled: !command.data && wlbsCommand(request.verb).stopsServing === true,
+      gcTime: 0,
+      refetchInterval: 2_000,
+    }),
+  );
+  const outages = known.length > 0 ? known : stranded.map(({ warning }) => warning);
+  const order = {
+    ...request,
+    confirm: request.confirm === true || action.typed !== null || outages.length > 0,
+  };
   // A dialog that asks for the name already announces the outage.
-  const warnings = action.typed === null ? stranded.map(({ warning }) => warning) : [];
-  const lines = [...[...warnings, ...users].map(disruptive), ...action.lines];
+  const warnings = action.typed === null ? outages : [];
+  const lines = [...[...new Set([...warnings, ...users])].map(disruptive), ...action.lines];
   if (command.data)
     return <Outcomes action={action} cluster={cluster} outcomes={command.data} onClose={onClose} />;
   return (
     <ActionForm
       lines={deadlineS === null ? lines : [deadlineEffect(deadlineS), ...lines]}
       typed={action.typed}
-      shell={wlbsCommandLine(order)}
+      shell={`${wlbsCommandLine(order)}${order.confirm ? " --yes" : ""}`}
       button={action.button}
       waiting="Waiting for response"
       command={command}

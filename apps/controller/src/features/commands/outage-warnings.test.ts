@@ -1,4 +1,4 @@
-/** A command that would leave a service without a node says so first. */
+/** A command that would leave a service without a node needs a confirmation. */
 import { beforeAll, expect, it } from "vitest";
 import { commandLine, terminal } from "../../testing/command-line.ts";
 import type { Outputs } from "../../testing/rig.ts";
@@ -27,11 +27,25 @@ it("asks on a terminal, and sends nothing without a yes", async () => {
   expect(sent("mscs.order", "db-1") + sent("mscs.order", "db-2")).toBe(0);
 });
 
-it("only warns a script, or an admin who passed --yes", async () => {
-  expect(await commandLine(story)(drain)).toMatchObject({ code: 0, err: `Warning: ${warning}` });
+it("refuses a script and the API without a confirmation", async () => {
+  for (const words of [drain, [...drain, "--json"]])
+    expect(await commandLine(story)(words)).toMatchObject({ code: 1, err: expect.stringContaining(warning) });
+  const order = { cluster: "web", verb: "drain", target: "all:80" };
+  expect(await story.rig.mutate("wlbs.command", order)).toMatchObject({
+    status: 409,
+    refusals: [{ rule: "B-confirm" }],
+  });
+  expect(sent("wlbs.drain")).toBe(0);
+});
+
+it("only warns once the command is confirmed", async () => {
+  expect(await commandLine(story)([...drain, "--yes"])).toMatchObject({
+    code: 0,
+    err: `Warning: ${warning}`,
+  });
   expect((await terminal(story)([...drain, "--yes"])).code).toBe(0);
   expect(sent("wlbs.drain")).toBe(2);
-  const order = { cluster: "web", verb: "disable", target: "all:80" };
+  const order = { cluster: "web", verb: "disable", target: "all:80", confirm: true };
   const { data } = await story.rig.mutate<Outputs["wlbs"]["command"]>("wlbs.command", order);
   expect(data[0]).toMatchObject({ code: "ok", warnings: [warning] });
 });

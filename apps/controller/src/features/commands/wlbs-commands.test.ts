@@ -19,7 +19,7 @@ const codes = (outcomes: Outcomes) => outcomes.map(({ node, code }) => `${node} 
 describe("commands", () => {
   it("reach every host of the cluster and are audited with their outcome", async () => {
     story.agent("web-2").answer = () => ({ code: "suspended", message: "this host is suspended" });
-    const { data } = await command({ verb: "disable", target: "all:80" });
+    const { data } = await command({ verb: "disable", target: "all:80", confirm: true });
     expect(codes(data)).toEqual(["web-1 ok", "web-2 suspended", "web-3 ok"]);
     expect(data.map(({ status }) => status)).toEqual([1000, 1013, 1000]);
     expect(lastOf("web-2")).toMatchObject({ verb: "wlbs.disable", args: { target: "all:80" } });

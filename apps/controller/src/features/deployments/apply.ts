@@ -26,7 +26,14 @@ import { deployedFiles, type Planner, planIntent, removalsDetail } from "./plann
 import { readFleet } from "./planning/read-fleet.ts";
 import { rebasePlan } from "./rebase.ts";
 import { recipientsOf, type Scope } from "./recipients.ts";
-import { behindStoppedRollout, planHashDiffers, planStale, planUnknown, planUnreadable } from "./refusals.ts";
+import {
+  behindStoppedRollout,
+  planHashDiffers,
+  planStale,
+  planUnknown,
+  planUnreadable,
+  unconfirmedRemovals,
+} from "./refusals.ts";
 import { type Restoration, type StoredRollout, storeRollout } from "./rollout-job.ts";
 
 export interface Applier extends Planner {
@@ -49,6 +56,8 @@ export interface ApplyRequest {
   comment?: string | undefined;
   /** False keeps a change that harms a service. */
   rollback?: boolean | undefined;
+  /** Allows the plan's removals. */
+  confirm: boolean;
   /** Set for an automatic rollback. `id` is chosen in advance, so that it is started only once. */
   restores?: Restoration & Pick<Scope, "secrets"> & { id: string };
 }
@@ -101,6 +110,8 @@ async function tryApply(
     return { refusals: [behindStoppedRollout(reissued, behind)] };
   const stopped = restores ? [] : retried.filter((node) => behind.includes(node));
   if (await isUnreviewed(applier, order, stopped)) return { refusals: [planStale(order.planId, "stopped")] };
+  const { endings = [] } = row.report;
+  if (endings.length > 0 && !order.confirm) return { refusals: [unconfirmedRemovals(order.planId, endings)] };
   const what = { row, plan, order, targets, followUps: followUps.filter((node) => !targets.includes(node)) };
   try {
     const restoreKey = newKey && (await applier.clusterSecrets.renewAuthkey(newKey.pair));

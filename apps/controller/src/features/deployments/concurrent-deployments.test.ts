@@ -31,7 +31,7 @@ const file = (port: number, host = 50) =>
 const plan = async (who: Visitor, yaml: string, only: string[] = []) =>
   (await who.mutate<PlanView>("plans.create", { yaml, only })).data;
 const send = (who: Visitor, { id, hash }: PlanView) =>
-  who.mutate<DeploymentView>("deployments.start", { planId: id, hash });
+  who.mutate<DeploymentView>("deployments.start", { planId: id, hash, confirm: true });
 const start = async (who: Visitor, yaml: string, only: string[] = []) =>
   (await send(who, await plan(who, yaml, only))).data;
 const ended = ({ id }: DeploymentView) => story.rig.ended(id);

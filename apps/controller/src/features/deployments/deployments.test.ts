@@ -140,7 +140,7 @@ describe("a deployment", () => {
       const [planId, hash] = [crypto.randomUUID(), planHash(row.report.plan!)];
       expect(hash).not.toBe(row.hash);
       await plans.create({ ...row, id: planId, hash });
-      return { planId, hash };
+      return { planId, hash, confirm: true };
     });
     const started = await story.rig.mutate<{ id: string }>("deployments.start", request);
     expect(started.refusals).toEqual([]);
@@ -171,7 +171,11 @@ describe("a deployment", () => {
     );
     const results = await Promise.all(
       plans.map(({ data }) =>
-        story.rig.mutate<DeploymentView>("deployments.start", { planId: data.id, hash: data.hash }),
+        story.rig.mutate<DeploymentView>("deployments.start", {
+          planId: data.id,
+          hash: data.hash,
+          confirm: true,
+        }),
       ),
     );
     expect(results.map(({ status }) => status).sort()).toEqual([200, 409]);

@@ -34,6 +34,14 @@ export function planUnreadable(planId: string): Refusal {
   });
 }
 
+export function unconfirmedRemovals(planId: string, endings: readonly { what: string }[]): Refusal {
+  return createRefusal("B-confirm", [["deployment", planId]], {
+    message: `The plan removes ${formatList(endings.map(({ what }) => what))}`,
+    reason: "Anything that the fleet file leaves out is removed, also by mistake.",
+    fix: "If you want that, apply the plan with confirm set to true.",
+  });
+}
+
 const staleCauses = {
   applied: "another plan has been applied since it was created",
   stopped: "another deployment has stopped since it was created",

@@ -80,7 +80,7 @@ export class Reissuer {
     // Another deployment came first, and this fleet file would undo it.
     if (applier.fleetCache.applied !== applied) return { refusals: [planStale(plan.id, "applied")] };
     const newKey = await this.#newPairKey(node);
-    const order = { planId: plan.id, hash: plan.hash, override, newKey, reissued: node };
+    const order = { planId: plan.id, hash: plan.hash, override, newKey, reissued: node, confirm: true };
     return await applyPlan(applier, reissuer, order);
   }
 

@@ -64,7 +64,11 @@ it("reports the nodes as drifted, shows the differences, and plans and deploys t
     yaml,
     only: ["data"],
   });
-  const started = await rig.mutate<{ id: string }>("deployments.start", { planId: own.id, hash: own.hash });
+  const started = await rig.mutate<{ id: string }>("deployments.start", {
+    planId: own.id,
+    hash: own.hash,
+    confirm: true,
+  });
   expect((await rig.ended(started.data.id)).state).toBe("done");
   expect(story.agent("web-1").bundles.at(-1)?.policy).toMatchObject({ wlbs: { rules: [{ startPort: 84 }] } });
   const { state, why, nodes } = await rig.deploy(fleetYaml());

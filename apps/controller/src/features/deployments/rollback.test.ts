@@ -36,7 +36,7 @@ const untilHealth = (...healths: string[]) =>
 
 async function start(yaml: string, options: object = {}): Promise<string> {
   const { data: plan } = await story.rig.mutate<PlanView>("plans.create", { yaml });
-  const order = { planId: plan.id, hash: plan.hash, ...options };
+  const order = { planId: plan.id, hash: plan.hash, confirm: true, ...options };
   return (await story.rig.mutate<DeploymentView>("deployments.start", order)).data.id;
 }
 

@@ -51,6 +51,7 @@ export async function startRollback(applier: Applier, job: Job, step: JobStepRow
       planId: plan.id,
       hash: plan.hash,
       override,
+      confirm: true,
       restores: { id: rollback.id, of: job.row.id, cluster, services: harmed, secrets },
     });
     const [refusal] = "refusals" in result ? result.refusals.filter(isFinal) : [];

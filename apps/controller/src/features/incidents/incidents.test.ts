@@ -91,7 +91,7 @@ it("a cut cable and a lost host each open an incident, even during a deployment 
   const lines = await told();
   const yaml = fleetYaml().replace("affinity: none", "affinity: single").replace("fs: ext4", "fs: xfs");
   const plan = (await story.rig.mutate<Outputs["plans"]["create"]>("plans.create", { yaml })).data;
-  const order = { planId: plan.id, hash: plan.hash };
+  const order = { planId: plan.id, hash: plan.hash, confirm: true };
   const answer = holdAnswers(["db-1", "db-2"]);
   const deployment = await story.rig.mutate<DeploymentView>("deployments.start", order);
   const isRunning = async () => {

@@ -191,7 +191,7 @@ describe("single cases", () => {
     const { data } = await fleet.rig.mutate<{ id: string; hash: string }>("plans.create", {
       yaml: simulatedYaml({ web: 81, shop: 80 }),
     });
-    await call("deployments.start", { planId: data.id, hash: data.hash });
+    await call("deployments.start", { planId: data.id, hash: data.hash, confirm: true });
     await fleet.restore(await fleet.backUp());
     host.answer = answer;
     fleet.history.length = 0;

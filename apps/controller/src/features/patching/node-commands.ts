@@ -80,7 +80,8 @@ export async function sendAction(
     default: {
       const verb = hostVerbs[action];
       const deadlineS = verb === "drainstop" ? settings.drainTimeoutS : null;
-      const request = { cluster, host: node, verb, target: null, deadlineS, confirm: false };
+      // The job's safety check has decided that the host may leave.
+      const request = { cluster, host: node, verb, target: null, deadlineS, confirm: true };
       const answer = await options.commands.wlbs.command(actor, request);
       if (!Array.isArray(answer)) return notSent(answer);
       const { code = "failed", message = "" } = answer[0] ?? {};

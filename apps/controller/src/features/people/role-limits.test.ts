@@ -58,6 +58,7 @@ describe("an admin of one cluster", () => {
     const started = await admin.mutate<DeploymentView>("deployments.start", {
       planId: plan.id,
       hash: plan.hash,
+      confirm: true,
     });
     ids.webJob = started.data.id;
     expect((await story.rig.ended(started.data.id)).state).toBe("done");

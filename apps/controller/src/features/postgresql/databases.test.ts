@@ -36,7 +36,8 @@ const asked = (ask: string) => pair.requests.filter(({ request }) => request.ask
 
 async function start(yaml: string): Promise<string> {
   const { id: planId, hash } = await plan(yaml);
-  return (await story.rig.mutate<DeploymentView>("deployments.start", { planId, hash })).data.id;
+  return (await story.rig.mutate<DeploymentView>("deployments.start", { planId, hash, confirm: true })).data
+    .id;
 }
 
 const finished = (id: string): Promise<JobView> =>

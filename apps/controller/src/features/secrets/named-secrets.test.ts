@@ -41,7 +41,11 @@ const errors = ({ report }: PlanView) =>
 async function deploy(yaml: string, who = root(), only: string[] = []): Promise<PlanView> {
   story.reportHealthy();
   const made = await plan(yaml, who, only);
-  const started = await who.mutate<DeploymentView>("deployments.start", { planId: made.id, hash: made.hash });
+  const started = await who.mutate<DeploymentView>("deployments.start", {
+    planId: made.id,
+    hash: made.hash,
+    confirm: true,
+  });
   expect(started.status, started.text).toBe(200);
   expect(await story.rig.ended(started.data.id)).toMatchObject({ state: "done" });
   return made;
@@ -226,6 +230,7 @@ describe("a named secret", () => {
     const { data } = await root().mutate<DeploymentView>("deployments.start", {
       planId,
       hash,
+      confirm: true,
       comment: "still Named-4",
     });
     expect(await story.rig.ended(data.id)).toMatchObject({ state: "done", comment: `still ${ref("db")}` });

@@ -237,6 +237,15 @@ describe.skipIf(!hasTools)("the examples in docs/reference/api.md", () => {
     });
   });
 
+  it("apply no removal without a confirmation", async () => {
+    const before = (await call("intent/current")).json.yaml;
+    expect(await run(plan + apply, "version: 1\n")).toMatchObject({
+      code: 1,
+      err: expect.stringMatching(/The plan removes .*web.*B-confirm|B-confirm.*The plan removes .*web/s),
+    });
+    expect((await call("intent/current")).json.yaml).toBe(before);
+  });
+
   it("drain a host", async () => {
     const agent = story.agent("web-2");
     agent.answer = () => {

@@ -417,7 +417,7 @@ class Bench {
     });
     if (!plan.report.plan) throw new Error(JSON.stringify(plan).slice(0, 2_000));
     const planned = performance.now();
-    const order = { planId: plan.id, hash: plan.hash };
+    const order = { planId: plan.id, hash: plan.hash, confirm: true };
     let deployment = await this.#call<DeploymentView>("deployments.start", order);
     await meanwhile?.();
     while (deployment.state === "running") {

@@ -1,12 +1,19 @@
 /** B-backup: the backups that Bulkhead takes. */
-import { closestNames, defineMessages, didYouMean, isSameJson, type Repository } from "../../fleet/index.ts";
+import {
+  closestNames,
+  defineMessages,
+  didYouMean,
+  isSameJson,
+  type Message,
+  type Repository,
+} from "../../fleet/index.ts";
 import { stanzaOf } from "../../mscs/index.ts";
 import type { Policies } from "../clusters.ts";
 import { nodeNamed } from "../intent-queries.ts";
 import { witnessAddress } from "../pair-networks.ts";
 import { type Objects, type RefusalMessage, refs, refusal, warning } from "../refusals.ts";
 import { repositoriesIn } from "../repositories.ts";
-import type { Intent, Inventory } from "../types.ts";
+import type { Intent, Inventory, Removal } from "../types.ts";
 import { type GroupContext, groupObjects, groupsOf } from "./iteration.ts";
 
 const idOf = ({ cluster, name }: GroupContext): string => `${cluster}/${name}`;
@@ -63,6 +70,12 @@ const say = defineMessages({
         "A repository opens only with the key that it was created with. With any other, archiving and backups fail.",
       fix: "Apply this only to correct a wrong key. For a new key, also set a new backup.stanza.",
     }),
+  "key-removal": ({ cluster, group }: Repository): Removal => ({
+    object: { kind: "group", name: group },
+    cluster,
+    what: `the backup key of ${cluster}/${group}`,
+    text: `the backups of ${cluster}/${group} get another key: unless it is their original key, backups and restores fail`,
+  }),
 });
 
 export function checkBackups(intent: Intent, inventory: Inventory): RefusalMessage[] {
@@ -98,15 +111,22 @@ function checkMachine(at: GroupContext, intent: Intent, inventory: Inventory): R
 }
 
 export function checkBackupKeys(before: Policies, after: Policies): RefusalMessage[] {
+  return withAnotherKey(before, after).map((one) => say("key-changes", one));
+}
+
+/** Only the admin knows whether the new key is the right one, so it must be confirmed like the end of the backups. */
+export function replacedBackupKeys(before: Policies, after: Policies): Message<Removal>[] {
+  return withAnotherKey(before, after).map((one) => say("key-removal", one));
+}
+
+function withAnotherKey(before: Policies, after: Policies): Repository[] {
   const place = ({ machine, s3, directory, stanza }: Repository): unknown[] => [
     s3 ? [s3.endpoint, s3.bucket] : machine.node,
     directory,
     stanza,
   ];
   const deployed = repositoriesIn(before);
-  return repositoriesIn(after)
-    .filter((one) =>
-      deployed.some((old) => isSameJson(place(old), place(one)) && old.encryptionKey !== one.encryptionKey),
-    )
-    .map((one) => say("key-changes", one));
+  return repositoriesIn(after).filter((one) =>
+    deployed.some((old) => isSameJson(place(old), place(one)) && old.encryptionKey !== one.encryptionKey),
+  );
 }

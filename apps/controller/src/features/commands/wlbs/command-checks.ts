@@ -70,3 +70,12 @@ function unconfirmed(
     fix: "Name one host, or confirm that you mean all of them.",
   });
 }
+
+/** `warnings` name the services that the command would leave without a host. */
+export function unconfirmedOutage({ cluster, host, verb }: WlbsCommandRequest, warnings: string[]): Refusal {
+  return createRefusal("B-confirm", [["wlbs-cluster", cluster]], {
+    message: `${verb} on ${host ?? cluster} stops a service`,
+    reason: warnings.join(" "),
+    fix: "Let another host serve it first, or confirm the command.",
+  });
+}

@@ -24,7 +24,13 @@ import { hostSummary } from "../../status/wlbs/view.ts";
 import { affectedUsers } from "../affected-users.ts";
 import { auditCommand, auditRefusals, isDone, type OutcomeLog, outcomeOf } from "../outcomes.ts";
 import { logRequest, type WlbsAuditOptions } from "./command-audit.ts";
-import { commandArgs, commandRefusals, packetRefusal, targetRefusal } from "./command-checks.ts";
+import {
+  commandArgs,
+  commandRefusals,
+  packetRefusal,
+  targetRefusal,
+  unconfirmedOutage,
+} from "./command-checks.ts";
 import { filterAnswer } from "./filter.ts";
 import { commandWarnings, type WarningSources } from "./warnings.ts";
 
@@ -107,12 +113,13 @@ export async function command(
     ...commandRefusals(order, place.nodes.length, users),
     ...(order.verb === "start" ? startRefusals(place.policy, options) : []),
   ];
+  const warnings = refusals.length > 0 ? [] : commandWarnings(options, place, order);
+  if (warnings.length > 0 && !order.confirm) refusals.push(unconfirmedOutage(order, warnings));
   if (refusals.length > 0) {
     const kind = order.host === null ? "wlbs-cluster" : "wlbs-host";
     await auditRefusals(options, actor, { action, kind, name, args, refusals });
     return { refusals };
   }
-  const warnings = commandWarnings(options, place, order);
   const logAnswer = await logRequest(options, actor, { action, nodes: place.nodes, args });
   return await Promise.all(
     place.nodes.map(async (node) => {

@@ -81,8 +81,9 @@ function withholdResult(agent: FakeAgent, isPaused = () => true): Promise<() => 
 
 export async function startDeployment({ rig }: Story, yaml: string): Promise<string> {
   const { data: plan } = await rig.mutate<PlanView>("plans.create", { yaml });
-  return (await rig.mutate<DeploymentView>("deployments.start", { planId: plan.id, hash: plan.hash })).data
-    .id;
+  return (
+    await rig.mutate<DeploymentView>("deployments.start", { planId: plan.id, hash: plan.hash, confirm: true })
+  ).data.id;
 }
 
 /** Pauses when this node has been sent its policy. */

@@ -120,7 +120,7 @@ export class RandomAdmin {
       ...(data.report.plan?.changes ?? []).map(({ node }) => node),
       ...retried.map(({ name }) => name),
     ];
-    const input = { planId: data.id, hash: data.hash };
+    const input = { planId: data.id, hash: data.hash, confirm: true };
     this.#previews.push(() => this.#start("deployments.start", input, { work: "policy", nodes }));
   }
 
@@ -152,7 +152,7 @@ export class RandomAdmin {
     const simulation = this.#simulation;
     const cluster = members.web.includes(host) ? "web" : "shop";
     return simulation.disturb(simulation.machine(host), () =>
-      simulation.rig.mutate("wlbs.command", { cluster, host, verb }),
+      simulation.rig.mutate("wlbs.command", { cluster, host, verb, confirm: true }),
     );
   }
 

@@ -113,14 +113,15 @@ it("is asked again before a service ends or access changes, and never of a token
     expect((await browser.mutate(path, input)).rule, path).toBe("B-ask-again");
   expect((await browser.fetch("/api/auth/two-factor/disable", ada)).status).toBe(403);
   expect((await browser.fetch("/api/auth/two-factor/get-totp-uri", ada)).status).toBe(404);
-  const stopOne = () => browser.mutate("wlbs.command", { cluster: "web", host: "web-1", verb: "stop" });
+  const stopOne = (confirm = false) =>
+    browser.mutate("wlbs.command", { cluster: "web", host: "web-1", verb: "stop", confirm });
   await eventually(async () => expect((await stopOne()).status).toBe(200));
   expect((await story.rig.mutate("wlbs.command", stopAll)).status).toBe(200);
   for (const name of ["web-2", "web-3"]) await story.agent(name).disconnect();
   pass(1);
   await eventually(async () => expect((await stopOne()).rule, "the last host").toBe("B-ask-again"));
   expect(await give(browser, appCode(key))).toBe(200);
-  expect((await stopOne()).status).toBe(200);
+  expect((await stopOne(true)).status).toBe(200);
   expect(await story.auditOf("session.confirm")).toMatchObject([{ outcome: "done" }]);
 });
 
