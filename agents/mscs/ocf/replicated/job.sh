@@ -9,7 +9,7 @@ rejoin_in_background() {
   # A replica usually reconnects on its own.
   [ "$standing" != replica ] || [ "$fact_lineage" = superseded ] || has_been_detached 500 || return 0
   is_retry_due || return 0
-  start_job
+  start_job rejoin
   is_holder || return 0
   # After a switchover, the job only has to compare two WAL positions.
   for _ in 1 2 3 4 5 6 7 8 9 10; do ! is_job_running || sleep 0.05; done
@@ -20,7 +20,7 @@ rejoin_in_background() {
 }
 
 follow_in_background() {
-  is_job_running || ! is_retry_due || start_job
+  is_job_running || ! is_retry_due || start_job rejoin
 }
 
 is_retry_due() {
@@ -28,14 +28,14 @@ is_retry_due() {
   forget_retry
 }
 
-# start_job [TASK]: the job has its own session, because Pacemaker kills the process group of an action that times out. It and
-# its programs inherit a lock, so there is never a second one.
+# start_job rejoin|checksums: the job has its own session, because Pacemaker kills the process group of an action that times out.
+# It and its programs inherit a lock, so there is never a second one.
 start_job() {
   forget copying
   {
     # A job whose process ID cannot be stored could never be stopped.
     flock -n 9 && remember job none || return
-    setsid "$0" rejoin "$@" </dev/null >/dev/null 2>&1 &
+    setsid "$0" rejoin "$1" </dev/null >/dev/null 2>&1 &
     remember job $!
   } 9>"$state/job.lock"
 }

@@ -34,7 +34,7 @@ take_request() {
   stop_job
   read_standing
   case "$request:$peer_role" in
-    recopy:primary) remember_flag recopy; forget_need; forget_retry; start_job ;;
+    recopy:primary) remember_flag recopy; forget_need; forget_retry; start_job rejoin ;;
     recopy:* | promote:primary) ;;
     promote:*)
       carry_out_rules answer
