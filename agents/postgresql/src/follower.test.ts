@@ -39,6 +39,17 @@ describe.skipIf(!canRunPostgres)("a follower", () => {
     rmSync(node.home, { recursive: true, force: true });
   });
 
+  it("refuses a source without TLS, unless that is allowed", async () => {
+    expect(await node.check({ follow }, password)).toEqual([
+      expect.stringMatching(/^error: .*SSL was required.*--allow-clear-text/),
+    ]);
+    expect(await node.check({ follow: { ...follow, requireTls: false } }, password)).toEqual([
+      expect.stringMatching(/^error: .*may not replicate/),
+    ]);
+    await node.certify("source");
+    await onSource("SELECT pg_reload_conf()");
+  });
+
   it("names a wrong login before anything is copied", async () => {
     expect(await node.check({ follow }, "wrong")).toEqual([
       expect.stringMatching(/^error: .*password authentication failed/),

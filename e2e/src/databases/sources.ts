@@ -47,7 +47,12 @@ const patroniSettings = (member: string): object => ({
       superuser: { username: "postgres" },
       replication: { username: "own", password: "own" },
     },
-    parameters: { unix_socket_directories: `/var/lib/postgresql/${member}` },
+    parameters: {
+      unix_socket_directories: `/var/lib/postgresql/${member}`,
+      ssl: "on",
+      ssl_cert_file: "/etc/ssl/certs/ssl-cert-snakeoil.pem",
+      ssl_key_file: "/etc/ssl/private/ssl-cert-snakeoil.key",
+    },
     pg_hba: [...access, "local replication all trust", "host replication own all trust"],
   },
 });

@@ -30,8 +30,12 @@ export function expectedDigest({ paths }: Machine, target: PairDatabase): string
   return hasFile ? digestOf(target) : null;
 }
 
-export function sourceConnection({ hosts, port, user, tlsCaFile }: Source): Connection {
-  const tls = tlsCaFile ? { gssencmode: "disable", sslmode: "verify-full", sslrootcert: tlsCaFile } : {};
+export function sourceConnection({ hosts, port, user, tlsCaFile, requireTls = true }: Source): Connection {
+  const tls = tlsCaFile
+    ? { gssencmode: "disable", sslmode: "verify-full", sslrootcert: tlsCaFile }
+    : requireTls
+      ? { sslmode: "require" }
+      : {};
   return { host: hosts.join(), port, user, dbname: "postgres", connect_timeout: 2, ...tls };
 }
 

@@ -50,6 +50,7 @@ describe.skipIf(!canRunPostgres)("moving in", () => {
       "initdb -N -U store --no-locale -E UTF8 -A trust -D source; mkdir source/log; cat >>source/postgresql.conf",
       `port = ${port}\nlisten_addresses = '127.0.0.1'\nunix_socket_directories = '${node.home}'\nfsync = off\nwal_level = logical\n`,
     );
+    await node.certify("source");
     await node.sh("LOCPATH=$PWD/locales pg_ctl -w -D source -l source/log/sql.db.log start");
     await onSource("CREATE ROLE copier LOGIN REPLICATION PASSWORD 'invented'; CREATE DATABASE shop");
     await admit("all,replication");

@@ -103,6 +103,12 @@ export class DatabaseNode {
     await this.start(name);
   }
 
+  /** Turns TLS on in a server's settings. */
+  async certify(name: string): Promise<void> {
+    await this.sh(`cd ${name}; umask 077; echo 'ssl = on' >>postgresql.conf
+      openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=source -keyout server.key -out server.crt 2>&1`);
+  }
+
   start(name: string): Promise<string> {
     return this.sh(`pg_ctl -w -D ${name} -l ${name}/log/sql.db.log start`);
   }

@@ -90,7 +90,11 @@ function addMoveIn(verb: AddVerb, session: Session): void {
     .option("--host <host...>", "every server that can be the source's primary")
     .option("--port <port>", "their port (default: 5432)", countParser(65_535))
     .option("--user <name>", "a role with REPLICATION; its password is read from a prompt or stdin")
-    .option("--tls-ca-file <path>", "require TLS, verified by this CA certificate on both nodes")
+    .option("--tls-ca-file <path>", "verify the source with this CA certificate, which is on both nodes")
+    .option(
+      "--allow-clear-text",
+      "accept a source without TLS; its data then crosses the network unencrypted",
+    )
     .option("--will-reindex", "accept another collation version; you must run REINDEX after the cutover")
     .option("--leave-behind <what...>", "do without unlogged:DATABASE, slot:NAME, setting:NAME or role:NAME")
     .option("--yes", skipQuestion, false)

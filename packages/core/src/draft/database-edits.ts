@@ -44,6 +44,7 @@ export interface SourceChoice {
   /** The name of the secret with the password. */
   passwordSecret: string;
   tlsCaFile?: string | undefined;
+  allowClearText?: boolean | undefined;
   willReindex?: boolean | undefined;
   leaveBehind?: string[] | undefined;
 }
@@ -115,6 +116,7 @@ export function withSource(file: PlainMap, name: GroupName, source: SourceChoice
     user: source.user,
     password: secretReference(source.passwordSecret),
     tlsCaFile: source.tlsCaFile || undefined,
+    requireTls: source.allowClearText ? false : undefined,
     willReindex: source.willReindex || undefined,
     leaveBehind: source.leaveBehind,
   });

@@ -326,6 +326,16 @@ it("follow --leave-behind keeps a follower's copy and password, also once the so
   expect(sent("databases.planCutover")).toEqual([target]);
 });
 
+it.each([
+  ["", undefined],
+  [" --allow-clear-text", false],
+])("follow%s declares whether TLS is required", async (flag, requireTls) => {
+  views({ following: { source: "old", state: "streaming", lagBytes: 0 } });
+  await bulkhead(`database follow sql --host old --user copy --yes${flag}`, "pw");
+  const source = valueAt(planned(), [...group, "resources", "db", "follow"]);
+  expect(source).toEqual({ hosts: ["old"], user: "copy", password: "${secret:source-sql}", requireTls });
+});
+
 it("follow changes a follower's source without copying it again", async () => {
   views({ following: { source: "old", state: "streaming", lagBytes: 0 } });
   expect((await bulkhead("database follow sql --host a,b --host c --port 5433 --user copy", "pw")).code).toBe(

@@ -25,6 +25,7 @@ export interface FollowOptions {
   port?: number;
   user?: string;
   tlsCaFile?: string;
+  allowClearText?: true;
   willReindex?: true;
   leaveBehind?: string[];
   yes: boolean;
@@ -40,8 +41,8 @@ const replacementText = (database: Database): string[] => [
 ];
 
 export async function follow(session: Session, service: string, options: FollowOptions): Promise<void> {
-  const { host, port, user, tlsCaFile, willReindex, leaveBehind, yes } = options;
-  if ((host ?? port ?? user ?? tlsCaFile) !== undefined && !(host && user))
+  const { host, port, user, tlsCaFile, allowClearText, willReindex, leaveBehind, yes } = options;
+  if ((host ?? port ?? user ?? tlsCaFile ?? allowClearText) !== undefined && !(host && user))
     throw usageError("To name a source, specify both --host and --user.");
   const database = await findDatabase(session, service);
   const current = await session.api().intent.current.query();
@@ -76,14 +77,23 @@ export async function follow(session: Session, service: string, options: FollowO
 async function declare(
   file: PlainMap,
   database: Database,
-  { host, port, user, tlsCaFile, willReindex, leaveBehind }: FollowOptions,
+  { host, port, user, tlsCaFile, allowClearText, willReindex, leaveBehind }: FollowOptions,
 ): Promise<{ edited: PlainMap; secrets: NewSecret[] }> {
   if (!host || !user)
     return { edited: withAccepted(file, database, { willReindex, leaveBehind }), secrets: [] };
   const name = databaseSecretName("source", database.group);
   const value = await readSecret(`Password of ${user}`);
   const hosts = host.flatMap((each) => each.split(",")).filter(Boolean);
-  const source = { hosts, port, user, passwordSecret: name, tlsCaFile, willReindex, leaveBehind };
+  const source = {
+    hosts,
+    port,
+    user,
+    passwordSecret: name,
+    tlsCaFile,
+    allowClearText,
+    willReindex,
+    leaveBehind,
+  };
   return {
     edited: withSource(file, database, source),
     secrets: [{ name, cluster: database.cluster, value }],

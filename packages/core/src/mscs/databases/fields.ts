@@ -87,9 +87,18 @@ const followFields = [
   {
     name: "tlsCaFile",
     title: "CA certificate of the source",
-    help: "A file on both nodes. They then connect only with TLS, and verify the source's certificate.",
+    help: "A file on both nodes. They then verify the source's certificate.",
     kind: "path",
     ...optional,
+  },
+  {
+    name: "requireTls",
+    title: "Require TLS",
+    help: "If this is off and there is no tlsCaFile, the nodes also accept a source without TLS. Its data then crosses the network in clear text.",
+    kind: "flag",
+    ...defaultsTo(true),
+    isSparse: true,
+    minAgentLevel: 2,
   },
   {
     name: "willReindex",
@@ -153,7 +162,7 @@ export const declaredFields = [
     kind: "object",
     fields: followFields,
     text: (source: Source): string =>
-      `${sourceName(source)} on port ${source.port}, as ${source.user} with ${source.password}${source.tlsCaFile ? `, verified by ${source.tlsCaFile}` : ""}${source.willReindex ? ", with any collation version" : ""}${source.leaveBehind?.length ? `, without ${source.leaveBehind.join(", ")}` : ""}`,
+      `${sourceName(source)} on port ${source.port}, as ${source.user} with ${source.password}${source.tlsCaFile ? `, verified by ${source.tlsCaFile}` : source.requireTls === false ? ", even without TLS" : ""}${source.willReindex ? ", with any collation version" : ""}${source.leaveBehind?.length ? `, without ${source.leaveBehind.join(", ")}` : ""}`,
     ...optional,
     isSparse: true,
   },

@@ -40,7 +40,7 @@ const say = defineMessages({
   "no-login": (node: string, login: Record<"host" | "user" | "error", string>, hasPrimary: boolean) =>
     (hasPrimary ? warning : error)(
       `${node} cannot log in to ${login.host} as ${login.user}: ${login.error}.`,
-      `Check the address, the password, that it has the database postgres, and that its pg_hba.conf admits ${node} to "all,replication".`,
+      `Check the address, the password, that it has the database postgres, and that its pg_hba.conf admits ${node} to "all,replication". It needs ssl = on, unless you pass --allow-clear-text.`,
     ),
   "no-primary": (source: string) =>
     error(`There is no primary on ${source}.`, "List every server that can be the source's primary."),
