@@ -11,6 +11,7 @@ import { readServerLog } from "./activity/server-log.ts";
 import { readSessionState, StatusReader } from "./activity/status.ts";
 import { answerBackupRequest, applyRepositories } from "./backup-requests.ts";
 import type { BackupContext } from "./backups/context.ts";
+import { writeCertificate } from "./declared/certificate.ts";
 import { removeUnusedPasswords, writeDeclaredFiles } from "./declared/files.ts";
 import { Requests } from "./declared/requests.ts";
 import { checkOwnCopy } from "./move-in/check-copy.ts";
@@ -121,8 +122,10 @@ export function createDatabaseModule(machine: Machine): DatabaseModule {
       // `archive_command` must find pgBackRest and its settings.
       await applyRepositories(backupsOf(applied), applied.secrets);
       await removeUnusedPasswords(machine, targets);
-      for (const target of targets)
-        if (await writeDeclaredFiles(machine, target)) await requests.announceFiles(target);
+      for (const target of targets) {
+        const isRenewed = await writeCertificate(machine, target, applied.secrets.databaseTls);
+        if ((await writeDeclaredFiles(machine, target)) || isRenewed) await requests.announceFiles(target);
+      }
       await watch.watch(targets);
     },
 

@@ -154,7 +154,8 @@ describe.skipIf(!canRunPostgres)("a primary", () => {
   });
 
   it("finds clients that need TLS or a CA", async () => {
-    expect(await node.check({ clients: ["hostssl all all all cert"] })).toEqual([
+    expect(await node.check({ clients: ["hostssl all all all scram-sha-256"] })).toEqual([]);
+    expect(await node.check({ settings: { ssl: "off" }, clients: ["hostssl all all all cert"] })).toEqual([
       expect.stringContaining('cannot use the line "hostssl all all all cert"'),
       expect.stringContaining("Set ssl_ca_file"),
     ]);
@@ -177,8 +178,8 @@ describe.skipIf(!canRunPostgres)("a primary", () => {
   it("creates a user and its database, and keeps the password out of arguments and the log", async () => {
     const create = (name: string, isForReplication = false) =>
       node.ask("create", { name, isForReplication }, "s3cr3t'\\ x");
-    expect(await create("Shop.eu")).toEqual({ loginError: null });
-    expect(await create("follower", true)).toEqual({ loginError: null });
+    expect(await create("Shop.eu")).toEqual({ loginError: null, hasFleetCertificate: false });
+    expect(await create("follower", true)).toEqual({ loginError: null, hasFleetCertificate: false });
     expect(await node.sql("SELECT datname, datdba::regrole FROM pg_database WHERE oid > 16383")).toBe(
       'Shop.eu|"Shop.eu"\n',
     );

@@ -33,6 +33,7 @@ import {
 } from "../replicated/pair.ts";
 import { waitForRest } from "../replicated/rest.ts";
 import { returnInWrongOrder, returnOnlyReplica, stallOnlyDisk } from "../replicated/scenarios.ts";
+import { expectNothingInClear, expectVerifiedReplication, trustDatabases } from "../replicated/tls.ts";
 import { installed, lab } from "../system.ts";
 import { changeToken } from "../timing-change.ts";
 import { address, buildSite, controller, resetSite, servers, skipFencing, useBareMachines } from "./site.ts";
@@ -61,6 +62,14 @@ describe("the site", () => {
     expect(risks).toContain("waits-for-fencing");
     expect(risks).not.toMatch(/timers-short|not-checked/);
     expect(await runLocally(`${command(/^bulkhead drill/)} --dry-run`)).toContain("db-2");
+  });
+
+  it("a new database's string and the replica verify the primary, and no row is sent in clear text", async () => {
+    const uri = (await runOn(controller, "bulkhead database create sql notes 2>/dev/null")).trim();
+    expect(uri).toContain("sslmode=verify-full");
+    await trustDatabases("web-1");
+    await expectVerifiedReplication();
+    await expectNothingInClear(uri);
   });
 
   it("a role prepares a machine, and init makes a website of it", async () => {
@@ -135,6 +144,7 @@ describe("the site", () => {
     await heal(primary);
     expect(await protectedPair()).toEqual({ primary: replica, replica: primary });
     expect(await keptData(primary), "rejoins without a new copy").toBe("");
+    await expectVerifiedReplication();
   });
 
   it("an outdated replica stays read-only until the primary is back", () => returnInWrongOrder(pauseNode));

@@ -3,11 +3,13 @@ import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { beforeEach, describe, expect, it } from "vitest";
 import { cli } from "../cli.ts";
+import { deploy } from "../fleet.ts";
 import { all, pair, sh } from "../machines/first-site.ts";
 import { buildPackage, installController, runOn } from "../machines/installed.ts";
 import { extractRelease } from "../machines/released.ts";
 import { runLocally, startRequests, waitUntilOnline } from "../machines/steps.ts";
 import { protectedPair, whileWriting } from "../replicated/pair.ts";
+import { expectVerifiedReplication, trustDatabases } from "../replicated/tls.ts";
 import { data } from "../system.ts";
 import { changeToken } from "../timing-change.ts";
 import { buildSite, controller, resetSite, servers, useBareMachines } from "./site.ts";
@@ -106,5 +108,13 @@ describe("the site", () => {
   it("the other agents are updated without a restart", async () => {
     await expectNoDisruption(() => cli(0, "nodes", "update"));
     expect(await cli(0, "nodes")).not.toContain("outdated");
+  });
+
+  it("the next deployment makes the replica verify the primary, without a restart", async () => {
+    await expectNoDisruption(async () => {
+      await deploy((yaml) => yaml);
+      await expectVerifiedReplication();
+    });
+    await trustDatabases("web-2");
   });
 });

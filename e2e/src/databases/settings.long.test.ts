@@ -2,6 +2,7 @@
 import { expect, it } from "vitest";
 import { sh } from "../machines/first-site.ts";
 import { nodes, patience, problems, protectedPair, sql, whileWriting } from "../replicated/pair.ts";
+import { trustDatabases } from "../replicated/tls.ts";
 import { inNode } from "../system.ts";
 import { declare } from "./declare.ts";
 import { applyEdit, init, openShop, printed, typed, useMachines } from "./site.ts";
@@ -27,6 +28,7 @@ async function expectOneMove(work: () => Promise<unknown>): Promise<void> {
 
 it("init ends with a connection string that works", async () => {
   uri = printed(await init("--database app --no-backup"), /postgresql:\/\/\S+/);
+  await trustDatabases("db-1");
   expect(await sh("client", `psql -XqAt '${uri}' -c 'CREATE TABLE t AS SELECT 7' -c 'TABLE t'`)).toBe("7\n");
   await openShop();
 });
@@ -92,7 +94,7 @@ it("refuses clients that lock a connected one out, and admits only the declared 
     await typed("bulkhead move sql --yes");
   });
   expect(await sh("client", `psql -XqAt '${uri}' -c 'TABLE t'`)).toBe("7\n");
-  const { stderr } = await inNode("client", ["psql", "-X", uri.replace(/app$/, "postgres"), "-c", ""]);
+  const { stderr } = await inNode("client", ["psql", "-X", uri.replace("/app?", "/postgres?"), "-c", ""]);
   expect(stderr).toContain("pg_hba.conf rejects");
 });
 

@@ -1,4 +1,5 @@
 /** Five bare machines become a protected site with the manual's commands. It then survives an admin's daily work. */
+import { trustDatabases } from "../replicated/tls.ts";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { owner, pairView, servedBy, waitForHealthyPair } from "../fleet.ts";
@@ -126,6 +127,7 @@ it(`the manual's commands make a protected site on ${variant}`, async () => {
 if (!standIn)
   it("a backup and a contact point make the doctor green", async () => {
     const uri = (await runOn(controller, `${command(/ database create /)} 2>/dev/null`)).trim();
+    await trustDatabases("web-1");
     expect(await sh("client", `psql -At '${uri}'`, "SELECT current_database()")).toBe("shop\n");
     expect(await sh("client", `psql -At '${uri}'`, "SHOW data_checksums")).toBe("on\n");
     expect(await runOn(controller, command(/^bulkhead show /)), "after init").toContain(

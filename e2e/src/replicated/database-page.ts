@@ -3,6 +3,7 @@ import { expect as baseExpect, chromium, type Locator, type Page } from "@playwr
 import { inNode, query, url } from "../system.ts";
 import { asAdmin } from "./admin.ts";
 import { nodes, patience, protectedPair, sql } from "./pair.ts";
+import { trustDatabases } from "./tls.ts";
 
 const expect = baseExpect.configure({ timeout: 30_000 });
 const slow = { timeout: patience.timeout };
@@ -78,6 +79,7 @@ async function createDatabase(page: Page): Promise<void> {
   await dialog.getByLabel("Name", { exact: true }).fill(name);
   await button(dialog, "Create database").click();
   const uri = (await dialog.getByLabel("Connection string").textContent()) ?? "";
+  await trustDatabases("db-1");
   const { stdout, stderr } = await inNode("client", [
     "psql",
     "-XAtw",

@@ -26,20 +26,27 @@ write_password_file() {
 
 # Sets $connection. If a heartbeat network fails, libpq tries the next one after two seconds.
 name_connection() {
-  local names addresses rest host
+  local name options names addresses rest host
   write_password_file
   connection="port=$OCF_RESKEY_port dbname=postgres user=$replication_user passfile=$state/pgpass"
   connection="$connection connect_timeout=3 tcp_user_timeout=2000 keepalives_idle=1 keepalives_interval=1"
-  [ -n "$OCF_RESKEY_tls_ca_file" ] || { connection="host=$peer_hosts $connection"; return; }
+  if [ -n "$OCF_RESKEY_tls_ca_file" ]; then
+    name=${OCF_RESKEY_tls_name:-$peer}
+    options="gssencmode=disable sslmode=verify-full sslrootcert=$(printf %s "$OCF_RESKEY_tls_ca_file" | sed "s/[ '\\\\]/\\\\&/g")"
+  elif should_verify_peer; then
+    name=$pair options=$verification
+  else
+    connection="host=$peer_hosts $connection"
+    return
+  fi
   # libpq connects to hostaddr, and expects host in the certificate.
   names='' addresses='' rest=$peer_hosts,
   while [ -n "$rest" ]; do
     host=${rest%%,*} rest=${rest#*,}
     case "$host" in *:*) ;; *[!0-9.]*) host=$(getent ahosts "$host" | awk '{ print $1; exit }') ;; esac
-    names=$names,${OCF_RESKEY_tls_name:-$peer} addresses=$addresses,$host
+    names=$names,$name addresses=$addresses,$host
   done
-  connection="host=${names#,} hostaddr=${addresses#,} $connection gssencmode=disable sslmode=verify-full"
-  connection="$connection sslrootcert=$(printf %s "$OCF_RESKEY_tls_ca_file" | sed "s/[ '\\\\]/\\\\&/g")"
+  connection="host=${names#,} hostaddr=${addresses#,} $connection $options"
 }
 
 # Creates the replication user and its entries in pg_hba.conf, again whenever one of their sources changes.

@@ -29,6 +29,7 @@ install_declared() {
     ln "$state/declared.conf" "$state/declared-previous" || note_failed_write || return
   fi
   mv "$state/declared-new" "$state/declared.conf" || note_failed_write || return
+  choose_certificate
   forget_written_settings
   ! is_our_server || write_settings
 }
@@ -38,6 +39,7 @@ retreat_from_declared() {
   # If the previous settings fail too, the declared ones were not to blame.
   [ -e "$state/declared-previous" ] || { forget declared-rejected declared-error; return 1; }
   mv "$state/declared.conf" "$state/declared-rejected" && mv "$state/declared-previous" "$state/declared.conf" || return
+  choose_certificate
   note_declared_error "PostgreSQL on $me does not start with the declared settings, so it keeps the previous ones: $1."
   log_event "did not start with the declared settings: $1"
 }

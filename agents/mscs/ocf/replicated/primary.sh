@@ -27,6 +27,7 @@ check_primary() {
   fi
   if [ "$server" = writable ]; then
     [ -n "$disk_fault" ] || check_settings
+    prove_certificate
     set_ready no
     [ -n "$silence" ] || ! admit_replica || set_ready yes
   fi

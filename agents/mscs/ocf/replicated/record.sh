@@ -3,14 +3,14 @@
 
 record_attribute="bulkhead-record-$instance"
 # Fields are only ever appended. A record without a version has version 1.
-protocol_version=4
+protocol_version=5
 
 # This node's record, as Pacemaker has it and as it should be, and the parts of it that are kept here.
 published='' record='' is_withheld=''
 session='' offer='' ready='' replay='' replica_lag='' replica_lag_seconds=''
 # The parts of the peer's record, and what Pacemaker says about its node.
 peer_standing='' peer_token='' peer_session='' peer_offer='' peer_role='' peer_ready='' peer_content='' peer_major=''
-peer_lag='' peer_lag_seconds='' peer_replay='' peer_term='' peer_last_record='' peer_claims='' peer_origin='' peer_node=lost
+peer_lag='' peer_lag_seconds='' peer_replay='' peer_term='' peer_last_record='' peer_claims='' peer_origin='' peer_authority='' peer_node=lost
 
 # record_of NODE RECORDS: sets $record.
 record_of() {
@@ -30,7 +30,7 @@ read_records() {
   # 78 or 105, depending on Pacemaker's version: no node has the attribute.
   case $? in 0 | 78 | 105) missing=absent ;; *) missing=unknown ;; esac
   record_of "$peer" "$records"
-  read -r peer_standing peer_token peer_session peer_offer peer_role peer_ready peer_content peer_major peer_lag peer_lag_seconds _ peer_replay peer_term peer_last_record peer_claims peer_origin _ <<END
+  read -r peer_standing peer_token peer_session peer_offer peer_role peer_ready peer_content peer_major peer_lag peer_lag_seconds _ peer_replay peer_term peer_last_record peer_claims peer_origin peer_authority _ <<END
 ${record:-$missing}
 END
   # Only numbers may reach the arithmetic that compares it.
@@ -75,7 +75,7 @@ set_replay() { replay=$1; }
 set_replica_lag() { replica_lag=$1 replica_lag_seconds=$2; }
 
 compose_record() {
-  local stated claims stated_content="$content"
+  local stated claims served stated_content="$content"
   recall offer offer
   [ "$standing:${offer%:*}" = "shared:$token" ] || offer=
   # The winner of a term revokes its offer until the replica has a new session.
@@ -86,8 +86,9 @@ compose_record() {
   [ "$arbiter:$standing:$term_state" != witness:replica:none ] || [ "$answer" = silent ] || claims=soon
   # A peer that doesn't know of the source yet must not take its own empty database for the pair's.
   case "$content" in empty | missing) ! has_source || stated_content=standby ;; esac
+  recall served served || served=unknown
   record="$standing $token ${session:--} $stated $role ${ready:-no} $stated_content ${major:--}"
-  record="$record ${replica_lag:-0} ${replica_lag_seconds:-0} $protocol_version ${replay:-free} ${term:--} ${last_record:--} $claims $origin"
+  record="$record ${replica_lag:-0} ${replica_lag_seconds:-0} $protocol_version ${replay:-free} ${term:--} ${last_record:--} $claims $origin ${served%:*}"
 }
 
 publish() {

@@ -83,6 +83,7 @@ report() {
     note="The WAL archive has a gap, because archiving failed when $me was the primary. The segments are in $data.unarchived, and archive_command is retried for them. $note"
   ! has_crashed_lately || note="PostgreSQL on $me has restarted after one of its processes crashed. Its log names the query. $note"
   [ -z "$is_term_unstored" ] || note="$me cannot write $term_file, so it would need $peer after a reboot. Check that disk. $note"
+  ! is_certificate_refused || note="PostgreSQL on $me has not loaded the fleet's certificate, so its clients cannot verify it. Its log has the reason. $note"
   show bulkhead-note "${note% }"
   [ "$request" != check ] || [ -n "$is_unreported" ] || remove_request
 }

@@ -138,6 +138,7 @@ launch_server() {
   forget_detachment
   forget_restart
   recheck_settings
+  ensure_certificate
   write_settings || return
   prepare_start
   [ ! -e "$data/postmaster.pid" ] || rm -f "$data/postmaster.pid"

@@ -36,7 +36,7 @@ choose_kept_wal() {
 
 # Reloads the server if the settings have changed. They are in memory, so they can be changed on a full disk.
 write_settings() {
-  local slot_limit included upstream written text
+  local slot_limit included upstream digests written text
   name_awaited
   recall slot_limit slot-limit
   choose_kept_wal "${slot_limit:-0}"
@@ -50,12 +50,13 @@ write_settings() {
     name_source
     upstream=$source_connection
   fi
+  recall digests certificate
   recall written written
-  [ "$written" != "$awaited_name|$slot_limit|$included|$upstream|$kept_mb" ] || return 0
+  [ "$written" != "$awaited_name|$slot_limit|$included|$upstream|$kept_mb|$digests" ] || return 0
   text=$(settings_text "$included" "$upstream" "$slot_limit" "$state/declared.conf")
   printf '%s\n' "$text" >"$state/postgresql.new" && chmod 644 "$state/postgresql.new" &&
     mv "$state/postgresql.new" "$state/postgresql.conf" || fail "Cannot write to $state" || return
-  remember written "$awaited_name|$slot_limit|$included|$upstream|$kept_mb"
+  remember written "$awaited_name|$slot_limit|$included|$upstream|$kept_mb|$digests"
   reload_server
 }
 
@@ -80,7 +81,8 @@ wal_receiver_create_temp_slot = on"
 wal_keep_size = ${kept_mb}MB
 max_slot_wal_keep_size = ${slot_limit:-1024}MB
 wal_retrieve_retry_interval = 500ms
-include $(quoted "$included")$declared
+include $(quoted "$included")
+$(certificate_settings)$declared
 listen_addresses = '*'
 unix_socket_directories = '$OCF_RESKEY_socket_directory'
 synchronous_standby_names = '$awaited_name'

@@ -29,6 +29,7 @@ check_standby() {
     inspect_standby
     ! { is_our_server || [ -n "$disk_fault" ]; } || check_durability "$received"
     check_settings
+    prove_certificate
     restart_if_asked
     enable_checksums_if_asked
   fi

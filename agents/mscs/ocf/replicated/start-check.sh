@@ -18,6 +18,7 @@ check_settings() {
   if capture setting port "$settings_file"; then
     forget fallback
     take_declared
+    choose_certificate
     ! is_our_server || write_settings
     save_good_settings true
     cause=$(find_start_error 2>/dev/null | head -n 1)

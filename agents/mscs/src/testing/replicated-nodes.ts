@@ -163,7 +163,7 @@ export async function replicatedNodes(): Promise<ReplicatedNodes> {
     await sh(`cd ${home}; chmod 755 .; mkdir attributes corosync node; install -d -o postgres 3; echo ${space} >corosync/authkey
     for n in 1 2 3; do ip netns add ${space}-$n; done
     printf '%s\\n' "link add eth0 type bridge" "addr add 10.0.0.3/24 dev eth0" "link set eth0 up" | ip -n ${space}-3 -batch -
-    echo 'host: 10.0.0.3' >corosync/corosync.conf
+    printf '%s\\n' 'cluster_name: data' 'host: 10.0.0.3' >corosync/corosync.conf
     for n in 1 2; do
       ip -n ${space}-3 link add port$n up master eth0 type veth peer name eth0 netns ${space}-$n
       install -d -o postgres $n $n/postgresql

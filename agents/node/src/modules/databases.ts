@@ -1,8 +1,13 @@
 /** Loads the code for databases and backups when it is first needed, so that other machines don't pay for its memory. */
-import { existsSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
-import type { NodePolicy } from "@bulkhead/core/plan";
-import type { AppliedPolicy, CreateDatabases, DatabaseContext, DatabaseModule } from "@bulkhead/runtime";
+import {
+  type AppliedPolicy,
+  type CreateDatabases,
+  type DatabaseContext,
+  type DatabaseModule,
+  writeIfChanged,
+} from "@bulkhead/runtime";
 
 export type LoadDatabases = () => Promise<CreateDatabases>;
 
@@ -14,10 +19,15 @@ export const noPolicy: AppliedPolicy = {
 /** Core has this name too, but the agent core must not load that part of it. */
 export const declaredDirectory = (root: string): string => join(root, "etc/bulkhead-postgresql");
 
-/** True if the policy declares something, or if an earlier one has left files that may have to change. */
-function needsApplying(policy: NodePolicy, root: string): boolean {
-  if (policy.service === "wlbs") return existsSync(join(declaredDirectory(root), "pgbackrest.conf"));
-  if (policy.repositories?.length || existsSync(declaredDirectory(root))) return true;
+/** The only file of a machine that is just a client of the databases. */
+const caFile = "root.crt";
+
+/** True if the bundle has something for a database, or if an earlier one has left files that may have to change. */
+function needsApplying({ policy, secrets }: AppliedPolicy, root: string): boolean {
+  const directory = declaredDirectory(root);
+  if (policy.service === "wlbs") return existsSync(join(directory, "pgbackrest.conf"));
+  if (policy.repositories?.length || secrets.databaseTls?.server) return true;
+  if (existsSync(directory) && readdirSync(directory).some((name) => name !== caFile)) return true;
   return (policy.service === "mscs" ? policy.mscs.groups : [])
     .flatMap(({ resources }) => resources)
     .filter((resource) => resource.type === "replicatedPostgresql")
@@ -35,7 +45,10 @@ export function lazyDatabases(load: LoadDatabases, context: DatabaseContext): Da
   };
   return {
     async apply(applied) {
-      if (needsApplying(applied.policy, context.root)) await (await loaded()).apply(applied);
+      const { databaseTls } = applied.secrets;
+      if (databaseTls)
+        await writeIfChanged(join(declaredDirectory(context.root), caFile), `${databaseTls.caCert}\n`, 0o644);
+      if (needsApplying(applied, context.root)) await (await loaded()).apply(applied);
     },
     async answer(applied, args) {
       if (applied.policy.service === "wlbs")

@@ -1,6 +1,7 @@
 /** Reads the status of a database's server, and the state that its connections keep. Each takes one run of psql. */
 import type { DatabaseAnswer, DatabaseStatus } from "@bulkhead/core/mscs";
 import { type ClientSession, RecentClients } from "@bulkhead/core/mscs/database-agent";
+import { usesCertificateSql } from "../declared/certificate.ts";
 import { expectedDigest } from "../declared/files.ts";
 import { type PairDatabase, runningLayout } from "../server/database.ts";
 import { diskOf, type Machine } from "../server/machine.ts";
@@ -32,7 +33,7 @@ const overridesSql = (names: readonly string[]): string =>
 const pendingSql = `ARRAY(SELECT lower(name) FROM pg_settings WHERE CASE WHEN pending_restart
   THEN source = 'configuration file' OR lower(name) IN (SELECT lower(name) FROM pg_file_settings) END ORDER BY 1)`;
 
-const statusSql = (names: readonly string[]): string => `WITH clients AS (
+const statusSql = (names: readonly string[], usesCertificate: string): string => `WITH clients AS (
   SELECT xact_start, usename, datname, application_name FROM pg_stat_activity WHERE backend_type = 'client backend' AND pid <> pg_backend_pid())
 SELECT jsonb_build_object(
   'version', split_part(current_setting('server_version'), ' ', 1),
@@ -50,6 +51,7 @@ SELECT jsonb_build_object(
   'lagBytes', (SELECT greatest(greatest(latest_end_lsn, flushed_lsn) - pg_last_wal_replay_lsn(), 0)
     FROM pg_stat_wal_receiver WHERE status = 'streaming'),
   'digest', nullif(current_setting('bulkhead.declared', true), ''),
+  'hasFleetCertificate', ${usesCertificate},
   'pendingRestart', ${pendingSql},
   'sessions', ${sessionsSql},
   'overrides', ${overridesSql(names)});`;
@@ -74,7 +76,7 @@ export class StatusReader {
     const layout = await runningLayout(machine, target);
     const atMs = machine.clock.monotonicMs();
     const wantsSizes = atMs >= this.#sizes.dueAtMs;
-    const sql = `${statusSql(Object.keys(target.settings))}\n${wantsSizes ? sizesSql : ""}`;
+    const sql = `${statusSql(Object.keys(target.settings), usesCertificateSql(machine, target))}\n${wantsSizes ? sizesSql : ""}`;
     const [result, disk] = await Promise.all([
       runLocally(machine.run, layout, { sql }),
       diskOf(machine, layout.data),

@@ -68,10 +68,16 @@ postgres() {
 setting() { (postgres -C "$1" --lc_messages=C --log_line_prefix=) 2>/dev/null; }
 start() {
   [ "$major" -ge 15 ] || set -- "$@" --stats_temp_directory=pg_stat_tmp
-  if [ "$(setting ssl)" = on ]; then
-    tls=on
-    [ -z "$(setting ssl_passphrase_command)" ] || tls=off
-    for kind in cert key ca crl dh_params; do
+  tls=$(setting ssl) kinds='cert key ca crl dh_params' key=made
+  if [ "$tls" != on ] && ! grep -Eq '^ssl(_cert_file|_key_file)? ' declared.conf; then
+    # The real server gets the fleet's certificate.
+    tls=on kinds='ca crl dh_params'
+    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=check -keyout key -out cert 2>/dev/null || key=
+    set -- "$@" --ssl=on "--ssl_cert_file=$scratch/cert" "--ssl_key_file=$scratch/key"
+  fi
+  if [ "$tls" = on ]; then
+    [ -n "$key" ] && [ -z "$(setting ssl_passphrase_command)" ] || tls=off
+    for kind in $kinds; do
       file=$(setting "ssl_$kind"_file)
       case "$file" in '' | /*) continue ;; esac
       [ -e "$data/PG_VERSION" ] || tls=off

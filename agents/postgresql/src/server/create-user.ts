@@ -1,8 +1,10 @@
 /** Creates an application's user and database, or the user with which another pair follows this one. */
 
 import { createHmac, hash, pbkdf2Sync, randomBytes } from "node:crypto";
+import type { DatabaseAnswer } from "@bulkhead/core/mscs";
 import { sqlIdentifier } from "@bulkhead/core/mscs/database-agent";
 import type { Execution } from "@bulkhead/runtime";
+import { caFileOf, usesCertificateSql } from "../declared/certificate.ts";
 import { type PairDatabase, runningLayout } from "./database.ts";
 import type { Machine } from "./machine.ts";
 import { errorOf, literal, queryLocally, runLocally, runRemotely } from "./psql.ts";
@@ -50,17 +52,20 @@ export async function createUser(
   machine: Machine,
   target: PairDatabase,
   { name, password, isForReplication }: NewUser,
-): Promise<{ loginError: string | null }> {
+): Promise<DatabaseAnswer<"create">> {
   if (name.length > 63)
     throw new Error("PostgreSQL's names have at most 63 characters. Choose a shorter one.");
   if (/^(pg_|bulkhead_replication$)/.test(name))
     throw new Error(`The name ${name} is reserved. Choose another one.`);
   const layout = await runningLayout(machine, target);
-  const found = await queryLocally<Record<"isPrimary" | "hasUser" | "hasDatabase", boolean>>(
+  const found = await queryLocally<
+    Record<"isPrimary" | "hasUser" | "hasDatabase" | "hasFleetCertificate", boolean>
+  >(
     machine.run,
     layout,
     `WITH wanted AS (SELECT ${literal(name)}::name AS name)
     SELECT json_build_object('isPrimary', NOT pg_is_in_recovery(),
+      'hasFleetCertificate', ${usesCertificateSql(machine, target)},
       'hasUser', EXISTS (SELECT FROM pg_roles, wanted WHERE rolname = name),
       'hasDatabase', EXISTS (SELECT FROM pg_database, wanted WHERE datname = name))`,
   );
@@ -84,12 +89,14 @@ export async function createUser(
   const [host = "localhost"] = target.group.resources.flatMap((one) =>
     one.type === "ipAddress" ? one.address : [],
   );
-  const base = { host, port: layout.port, user: name, dbname: isForReplication ? "postgres" : name };
+  const { hasFleetCertificate } = found;
+  const tls = hasFleetCertificate ? { sslmode: "verify-full", sslrootcert: caFileOf(machine, target) } : {};
+  const base = { host, port: layout.port, user: name, dbname: isForReplication ? "postgres" : name, ...tls };
   const logins = [{ connection: base, sql: "SELECT 1" }];
   const replication = { connection: { ...base, replication: "true" }, sql: "IDENTIFY_SYSTEM" };
   for (const { connection, sql } of isForReplication ? [...logins, replication] : logins) {
     const login = await runRemotely(machine.run, { programs: layout.programs, connection, password }, sql);
-    if (login.code !== 0) return { loginError: errorOf(login) };
+    if (login.code !== 0) return { loginError: errorOf(login), hasFleetCertificate };
   }
-  return { loginError: null };
+  return { loginError: null, hasFleetCertificate };
 }

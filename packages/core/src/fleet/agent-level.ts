@@ -7,7 +7,8 @@
  * deletes the comparisons that all of those pass.
  *
  * 1. Release 0.6.0, whose hello has no level.
- * 2. Restores that stop at a WAL record, the requests that watch the backup machines, the request `compare`, and the field `leaveBehind`.
+ * 2. Restores that stop at a WAL record, the requests that watch the backup machines, the request `compare`, the fields `leaveBehind`
+ *    and `requireTls`, and the secret `databaseTls`.
  */
 export const currentAgentLevel = 2;
 

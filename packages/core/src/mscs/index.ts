@@ -40,6 +40,7 @@ export * from "./commands/objects.ts";
 export * from "./commands/progress.ts";
 export * from "./commands/replica-commands.ts";
 export * from "./commands/table.ts";
+export * from "./databases/certificate.ts";
 export * from "./databases/checksums.ts";
 export * from "./databases/clients.ts";
 export * from "./databases/config-syntax.ts";

@@ -8,10 +8,12 @@ import {
   findName,
   getOwn,
   isSameJson,
+  type Message,
   type Refusal,
   render,
   type Wall,
 } from "../fleet/index.ts";
+import { databaseCaFile, databaseSubject } from "../mscs/index.ts";
 import { excuseDeployed } from "./already-deployed.ts";
 import { checkKeptAddresses, excuseBystanders, keepDeployed } from "./bystanders.ts";
 import { change } from "./changes/change.ts";
@@ -45,7 +47,7 @@ import { withRepositories } from "./repositories.ts";
 import { chooseSecretVersions } from "./secret-versions.ts";
 import { observersOf, servicesIn } from "./services.ts";
 import { deployedAddresses } from "./static-addresses.ts";
-import type { Intent, Inventory, NodeChange, Plan, PlanReport } from "./types.ts";
+import type { Intent, Inventory, InventoryNode, NodeChange, NodePolicy, Plan, PlanReport } from "./types.ts";
 import { exceptNamed, unchangedClusters } from "./unchanged-clusters.ts";
 
 export interface PlanInput {
@@ -225,16 +227,29 @@ function withLegacyWall(policies: Policies, { before, wall }: { before: Policies
   );
 }
 
+function reasonsToResend(
+  { isStray, needsCertificate, needsDatabaseTls }: InventoryNode,
+  policy: NodePolicy,
+): Message[] {
+  if (isStray) return [change("stray")];
+  const reasons: Message[] = needsCertificate ? [change("certificate")] : [];
+  if (!needsDatabaseTls) return reasons;
+  const isServer = policy.service === "mscs" && databaseSubject(policy.mscs) !== null;
+  return [...reasons, isServer ? change("database-certificate") : change("database-ca", databaseCaFile)];
+}
+
 /** Some nodes get the planned policy even if the diff is empty. */
 function withResent(
   changes: NodeChange[],
   { before, policies, inventory }: { before: Policies; policies: Policies; inventory: Inventory },
 ): NodeChange[] {
   const described = new Set(changes.map(({ node }) => node));
-  const rest = inventory.nodes.flatMap(({ name, isStray, needsCertificate }): NodeChange[] => {
+  const rest = inventory.nodes.flatMap((node): NodeChange[] => {
+    const { name } = node;
     const policy = getOwn(policies, name);
-    if (!(isStray || needsCertificate) || described.has(name) || policy === undefined) return [];
-    const lines = [render(change(isStray ? "stray" : "certificate"))];
+    if (described.has(name) || policy === undefined) return [];
+    const lines = reasonsToResend(node, policy).map(render);
+    if (lines.length === 0) return [];
     return [{ node: name, before: getOwn(before, name)?.service ?? null, after: policy.service, lines }];
   });
   return [...changes, ...rest].sort((a, b) => (a.node < b.node ? -1 : 1));

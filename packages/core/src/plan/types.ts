@@ -58,6 +58,8 @@ export interface InventoryNode {
   isStray?: boolean;
   /** Its certificate for the witness is due for renewal, which takes a new bundle. */
   needsCertificate?: boolean;
+  /** It lacks the certificates of the replicated databases, which also takes one. */
+  needsDatabaseTls?: boolean;
 }
 
 export interface Inventory {

@@ -16,6 +16,10 @@ export const bundleSecrets = z.strictObject({
   witnessTls: z.strictObject({ caCert: pem, cert: pem, key: pem }).exactOptional(),
   /** The same for pgBackRest. Only a machine with `repositories` in its policy gets it. */
   backupTls: z.strictObject({ caCert: pem, cert: pem, key: pem }).exactOptional(),
+  /** The CA of the replicated databases. A pair that has one also gets its certificate. Needs agent level 2. */
+  databaseTls: z
+    .strictObject({ caCert: pem, server: z.strictObject({ cert: pem, key: pem }).exactOptional() })
+    .exactOptional(),
   /** The named secrets that the policy refers to, by ID. Omitted if empty, because older agents reject this field. */
   named: z.record(z.string().max(200), z.string().max(4096)).exactOptional(),
 });

@@ -18,6 +18,7 @@ import type { SerialQueue } from "@bulkhead/runtime";
 import { eventBy } from "../../base/audit-events.ts";
 import { refuse } from "../jobs/job-events.ts";
 import type { ClusterSecrets } from "../secrets/cluster-secrets.ts";
+import { databaseTlsFor } from "../secrets/database-certificates.ts";
 import { makeBundle } from "./bundles.ts";
 import { planHash } from "./planning/make-plan.ts";
 import { clockRefusals } from "./planning/new-pairs.ts";
@@ -213,7 +214,7 @@ async function commit(
   const changes = withoutLiteralsOf([plan.intent, former?.intent], changesDetail(plan, row.report));
   const wanted = pairsToValidate(plan, former);
   const summary = summaryOf(order, { plan, former, targets });
-  return await applier.db.change(async (tx) => {
+  const rollout = await applier.db.change(async (tx) => {
     const nodes = await bundles.sign(tx, at);
     const result = await tx.intent.apply({
       planId: row.id,
@@ -261,6 +262,8 @@ async function commit(
     const input = restoration ? { rollback: false, restores: restoration } : { rollback };
     return await storeRollout(tx, { deployment: result, plan, former }, { input });
   });
+  await applier.clusterSecrets.noteDatabaseTls(bundles.databaseTls);
+  return rollout;
 }
 
 function summaryOf(
@@ -313,12 +316,18 @@ interface BundlePart {
  * `bundleMutex` from this call until the commit, or an older key could be sent after a newer one.
  */
 export async function bundlesFor(applier: Applier, plan: Plan, isChosen: (node: string) => boolean) {
+  const { clusterSecrets } = applier;
   const parts: BundlePart[] = [];
+  const databaseTls = new Map<string, string>();
   for (const [node, policy] of Object.entries(plan.policies)) {
     if (!isChosen(node)) continue;
-    parts.push({ node, policy, secrets: await applier.clusterSecrets.forNode(node, policy) });
+    const keys = await clusterSecrets.forNode(node, policy);
+    const order = databaseTlsFor(applier, plan.policies, node);
+    if (order) databaseTls.set(node, order.key);
+    const secrets = order ? { ...keys, databaseTls: await clusterSecrets.forDatabases(order) } : keys;
+    parts.push({ node, policy, secrets });
   }
-  return { sign: (tx: Tx, at: number) => signAll(applier, tx, { parts, at }) };
+  return { databaseTls, sign: (tx: Tx, at: number) => signAll(applier, tx, { parts, at }) };
 }
 
 async function signAll(applier: Applier, tx: Tx, { parts, at }: { parts: BundlePart[]; at: number }) {

@@ -11,6 +11,7 @@ import {
 } from "@bulkhead/core/plan";
 import type { FleetCache } from "../../base/fleet-cache.ts";
 import { type ClusterSecrets } from "../secrets/cluster-secrets.ts";
+import { type CertificateSources, lacksDatabaseTls } from "../secrets/database-certificates.ts";
 import { acceptedPolicy, isLagging, type ProgressSources } from "./node-progress.ts";
 import type { Rollouts } from "./rollout.ts";
 
@@ -35,9 +36,9 @@ export interface Recipients {
   followUps: string[];
 }
 
-export interface RecipientSources extends ProgressSources {
+export interface RecipientSources extends ProgressSources, CertificateSources {
   rollouts: Pick<Rollouts, "isUnderWay">;
-  clusterSecrets: Pick<ClusterSecrets, "dueCertificate">;
+  clusterSecrets: Pick<ClusterSecrets, "dueCertificate" | "sentDatabaseTls">;
 }
 
 export async function recipientsOf(
@@ -55,7 +56,8 @@ export async function recipientsOf(
       (before === null ||
         !hasSameService(before, policy) ||
         isStrayIn(fleetCache, scope, node) ||
-        needsCertificateIn(sources, scope, node));
+        needsCertificateIn(sources, scope, node) ||
+        needsDatabaseTlsIn(sources, scope, node));
     const isUnderWay = rollouts.isUnderWay(node);
     const isOwn = () => mayRetry(sources, scope, { node, policy });
     if (isChanged || node === scope?.reissued) recipients.changed.push(node);
@@ -84,6 +86,17 @@ export function needsCertificateIn(
 ): boolean {
   const policy = fleetCache.policyOf(node);
   return clusterSecrets.dueCertificate(policy) !== null && (scope === null || isWithin(policy, scope));
+}
+
+/** The node lacks the certificates of the deployed databases, and the deployment may send them. */
+export function needsDatabaseTlsIn(
+  sources: CertificateSources & Pick<RecipientSources, "fleetCache">,
+  scope: Scope | null,
+  node: string,
+): boolean {
+  const { applied } = sources.fleetCache;
+  if (!applied || !lacksDatabaseTls(sources, applied.plan.policies, node)) return false;
+  return scope === null || isWithin(sources.fleetCache.policyOf(node), scope);
 }
 
 async function mayRetry(

@@ -19,6 +19,8 @@ export interface PostgresqlContext extends AskSources, Pick<Base, "db" | "clock"
   readings: Readings;
   backups: BackupMonitor;
   namedSecrets: Pick<NamedSecrets, "resolve">;
+  /** The fleet's machines were sent the certificates that a verifying connection string needs. */
+  isTlsDeployed(database: Database): boolean;
   verifier: ServiceVerifier;
   mscs: Pick<CommandsFeature["mscs"], "command">;
   snapshots: Pick<SnapshotBuilder, "now">;

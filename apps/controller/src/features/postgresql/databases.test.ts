@@ -11,6 +11,7 @@ const travel = useTimeTravel();
 const story = startStory();
 skipWatchPeriods(story);
 const sql = { cluster: "data", group: "sql" };
+const verifying = "?sslmode=verify-full&sslrootcert=/etc/bulkhead-postgresql/root.crt";
 let pair: FakePair;
 
 const file = (database = "", group = ""): string => `version: 1
@@ -73,7 +74,7 @@ describe("status", () => {
         { node: "db-1", role: "primary", status: { version: "17.2" } },
         { node: "db-2", role: "replica", error: null },
       ],
-      connections: [{ uri: "postgresql://shop@10.77.0.50:5432/shop%27s" }],
+      connections: [{ uri: `postgresql://shop@10.77.0.50:5432/shop%27s${verifying}` }],
       following: null,
       backup: null,
     });
@@ -116,13 +117,23 @@ describe("status", () => {
   it("creates a user, whose password only the caller and the primary get", async () => {
     const { data } = await story.rig.mutate<{ uri: string }>("databases.create", { ...sql, name: "app" });
     const [{ node, password = "" } = {}] = asked("create");
-    expect([node, data.uri]).toEqual(["db-1", `postgresql://app:${password}@10.77.0.50:5432/app`]);
+    expect([node, data.uri]).toEqual([
+      "db-1",
+      `postgresql://app:${password}@10.77.0.50:5432/app${verifying}`,
+    ]);
     expect((await story.auditOf("database.create")).map(({ outcome }) => outcome).sort()).toEqual([
       "done",
       "refused",
     ]);
     const { data: log } = await story.rig.query("audit.list", { limit: 500 });
     expect(JSON.stringify([log, story.agent("db-1").commands])).not.toContain(password);
+  });
+
+  it("prints no verifying string for a server with the admin's own certificate", async () => {
+    pair.hasFleetCertificate = false;
+    const { data } = await story.rig.mutate<{ uri: string }>("databases.create", { ...sql, name: "own" });
+    pair.hasFleetCertificate = true;
+    expect(data.uri).toMatch(/:5432\/own$/);
   });
 });
 

@@ -11,6 +11,7 @@ import type { DeploymentsFeature } from "../deployments/feature.ts";
 import type { JobsFeature } from "../jobs/feature.ts";
 import type { MaintenanceFeature } from "../maintenance/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
+import { isDatabaseTlsDeployed } from "../secrets/database-certificates.ts";
 import type { SecretsFeature } from "../secrets/feature.ts";
 import type { ServicesFeature } from "../services/feature.ts";
 import type { StatusFeature } from "../status/feature.ts";
@@ -72,6 +73,8 @@ export async function startPostgresql(
     backups,
     verifier,
     namedSecrets: secrets.namedSecrets,
+    isTlsDeployed: ({ nodes }) =>
+      isDatabaseTlsDeployed({ ...base, ...secrets }, base.fleetCache.applied?.plan.policies ?? {}, nodes),
     mscs: commands.mscs,
     snapshots: status.snapshots,
   };

@@ -1,6 +1,6 @@
 /**
- * Keys shared by the members of a cluster: WLBS heartbeat keys, Corosync authkeys, and certificates for witnesses and backups. They are
- * generated on first use, stored in DIR/secrets/cluster-secrets.json (mode 0600), and sent to nodes only in sealed form.
+ * Keys shared by the members of a cluster: WLBS heartbeat keys, Corosync authkeys, and certificates for witnesses, backups and databases.
+ * They are generated on first use, stored in DIR/secrets/cluster-secrets.json (mode 0600), and sent to nodes only in sealed form.
  */
 
 import { randomBytes } from "node:crypto";
@@ -11,12 +11,15 @@ import type { BundleSecrets } from "@bulkhead/protocol";
 import { createSerialQueue } from "@bulkhead/runtime";
 import { readIfPresent, writeSecret } from "../../base/secret-files.ts";
 import { StartupError } from "../../base/startup-error.ts";
+import type { DatabaseTlsOrder } from "./database-certificates.ts";
 import {
   expiresSoon,
   expiryOf,
+  forever,
   type KeyedCertificate,
   makeAuthority,
   makeCertificate,
+  type Subject,
 } from "./witness-certificates.ts";
 
 /** The copy that standby controllers read. */
@@ -31,9 +34,16 @@ interface Authority {
 }
 
 /** pgBackRest admits clients by their common name, so a pair's certificate must not pass for that of a node with the same name. */
-const authorityNames = { witnessTls: "Bulkhead witness CA", backupTls: "Bulkhead backup CA" };
+const authorityNames = {
+  witnessTls: "Bulkhead witness CA",
+  backupTls: "Bulkhead backup CA",
+  databaseTls: "Bulkhead database CA",
+};
 type Use = keyof typeof authorityNames;
-type Tls = NonNullable<BundleSecrets[Use]>;
+type Tls = KeyedCertificate & { caCert: string };
+
+/** An expired certificate would stop replication and every application, perhaps while no controller is there to renew it. */
+const validityOf = (use: Use): typeof forever | undefined => (use === "databaseTls" ? forever : undefined);
 
 interface Stored {
   /** Incremented on each write. Absent in files from earlier versions. */
@@ -44,6 +54,10 @@ interface Stored {
   witnessTls?: Authority;
   /** Absent until Bulkhead backs up a database. */
   backupTls?: Authority;
+  /** Absent until there is a replicated database. */
+  databaseTls?: Authority;
+  /** By node, the `key` of what a deployment has sent it. */
+  sentDatabaseTls?: Record<string, string>;
 }
 
 /** 256 bits for the heartbeat key, and 1024 for Corosync (corosync-keygen allows 1024 to 32768). */
@@ -123,6 +137,26 @@ export class ClusterSecrets {
     return { ...shared, backupTls: await this.#tls("backupTls", owner, { name: node, addresses }) };
   }
 
+  async forDatabases({ subject, key }: DatabaseTlsOrder): Promise<NonNullable<BundleSecrets["databaseTls"]>> {
+    if (subject === null) {
+      const { authority } = await this.#certificates.run(() => this.#authority("databaseTls"));
+      return { caCert: authority.cert };
+    }
+    const { caCert, ...server } = await this.#tls("databaseTls", key, subject);
+    return { caCert, server };
+  }
+
+  sentDatabaseTls(node: string): string | null {
+    return getOwn(this.#stored.sentDatabaseTls, node) ?? null;
+  }
+
+  /** Never rejects: a failed write is repeated before the next bundle is built. */
+  async noteDatabaseTls(sent: ReadonlyMap<string, string>): Promise<void> {
+    if ([...sent].every(([node, key]) => this.sentDatabaseTls(node) === key)) return;
+    this.#stored.sentDatabaseTls = { ...this.#stored.sentDatabaseTls, ...Object.fromEntries(sent) };
+    await this.#save().catch(() => undefined);
+  }
+
   /** When the witness certificate of a node with this policy expires, if it is due for renewal. Otherwise null. */
   dueCertificate(policy: NodePolicy | null): number | null {
     const certificate = getOwn(this.#stored.witnessTls?.certificates, ownerOf(policy));
@@ -164,8 +198,8 @@ export class ClusterSecrets {
 
   /** All keys, for masking. */
   get values(): string[] {
-    const { heartbeatKeys, corosyncAuthkeys, witnessTls, backupTls } = this.#stored;
-    const certificates = [witnessTls, backupTls].flatMap((tls) =>
+    const { heartbeatKeys, corosyncAuthkeys, witnessTls, backupTls, databaseTls } = this.#stored;
+    const certificates = [witnessTls, backupTls, databaseTls].flatMap((tls) =>
       tls ? [tls.authority, ...Object.values(tls.certificates)] : [],
     );
     const keyed = [...Object.values(heartbeatKeys).flat(), ...certificates];
@@ -173,27 +207,30 @@ export class ClusterSecrets {
   }
 
   /** Serialized, so that two bundles in one deployment cannot create two certificate authorities. */
-  #tls(use: Use, owner: string, subject: { name: string; addresses?: string[] }): Promise<Tls> {
+  #tls(use: Use, owner: string, subject: Subject): Promise<Tls> {
     return this.#certificates.run(async () => {
       const now = this.#nowMs();
-      const present = this.#stored[use];
-      const tls =
-        present === undefined || expiryOf(present.authority) === null
-          ? { authority: await makeAuthority(now, undefined, authorityNames[use]), certificates: {} }
-          : { ...present };
-      if (expiresSoon(tls.authority, now))
-        tls.authority = await makeAuthority(now, tls.authority, authorityNames[use]);
-      const known = getOwn(tls.certificates, owner);
-      const own =
-        known === undefined || expiresSoon(known, now)
-          ? await makeCertificate(tls.authority, subject, now)
-          : known;
-      if (own !== known || tls.authority !== present?.authority) {
-        this.#stored[use] = { ...tls, certificates: { ...tls.certificates, [owner]: own } };
+      const { authority, certificates } = await this.#authority(use);
+      let own = getOwn(certificates, owner);
+      if (own === undefined || expiresSoon(own, now)) {
+        own = await makeCertificate(authority, subject, now, validityOf(use));
+        this.#stored[use] = { authority, certificates: { ...certificates, [owner]: own } };
         await this.#save();
       }
-      return { caCert: tls.authority.cert, ...own };
+      return { caCert: authority.cert, ...own };
     });
+  }
+
+  /** Creates or renews it if necessary. Call it in the queue of `#certificates`. */
+  async #authority(use: Use): Promise<Authority> {
+    const [now, stored] = [this.#nowMs(), this.#stored[use]];
+    const present = stored && expiryOf(stored.authority) !== null ? stored : undefined;
+    if (present && !expiresSoon(present.authority, now)) return present;
+    const authority = await makeAuthority(now, present?.authority, authorityNames[use], validityOf(use));
+    const made = { authority, certificates: present?.certificates ?? {} };
+    this.#stored[use] = made;
+    await this.#save();
+    return made;
   }
 
   async #heartbeatKeys(cluster: string): Promise<{ id: number; key: string }[]> {

@@ -1,7 +1,7 @@
 /**
  * Certificates for mutual authentication between pairs and witnesses: one CA per fleet, and one certificate per pair and per witness.
  * Corosync dictates the names: "Qnetd Server" for the witness, and the cluster name for a pair. Backups have a second CA, and
- * one certificate per machine.
+ * one certificate per machine. Replicated databases have a third, and one certificate per pair.
  */
 // The x509 library uses decorators, which need this polyfill loaded first.
 import "reflect-metadata";
@@ -14,6 +14,17 @@ export interface KeyedCertificate {
   cert: string;
   key: string;
 }
+
+type Validity = Record<"notBefore" | "notAfter", Date>;
+
+export interface Subject {
+  name: string;
+  hostNames?: readonly string[];
+  addresses?: readonly string[];
+}
+
+/** No clock, and no absence of the controller, makes such a certificate invalid. The end means "never" (RFC 5280, 4.1.2.5). */
+export const forever: Validity = { notBefore: new Date(0), notAfter: new Date("9999-12-31T23:59:59Z") };
 
 const lifetimeYears = 10;
 /** A certificate with less time left than this is renewed with the next deployment. */
@@ -33,12 +44,13 @@ export async function makeAuthority(
   now: number,
   former?: KeyedCertificate,
   name: string = "Bulkhead witness CA",
+  validity: Validity = lifetime(now),
 ): Promise<KeyedCertificate> {
   const keys = former ? await keysOf(former) : await makeKeys();
   const cert = await x509.X509CertificateGenerator.createSelfSigned({
     serialNumber: serialNumber(),
     name: [{ CN: [name] }],
-    ...lifetime(now),
+    ...validity,
     signingAlgorithm: algorithm,
     keys,
     extensions: [
@@ -53,8 +65,9 @@ export async function makeAuthority(
 /** `name` becomes the subject's common name. With `addresses`, a client can also verify that it has reached that machine. */
 export async function makeCertificate(
   authority: KeyedCertificate,
-  { name, addresses }: { name: string; addresses?: readonly string[] },
+  { name, hostNames = [], addresses }: Subject,
   now: number,
+  validity?: Validity,
 ): Promise<KeyedCertificate> {
   const keys = await makeKeys();
   const issuer = new x509.X509Certificate(authority.cert);
@@ -62,7 +75,7 @@ export async function makeCertificate(
     serialNumber: serialNumber(),
     subject: [{ CN: [name] }],
     issuer: issuer.subjectName.toJSON(),
-    ...lifetime(now, issuer.notAfter),
+    ...(validity ?? lifetime(now, issuer.notAfter)),
     signingAlgorithm: algorithm,
     publicKey: keys.publicKey,
     signingKey: await readKey(authority.key),
@@ -73,16 +86,16 @@ export async function makeCertificate(
         true,
       ),
       await x509.AuthorityKeyIdentifierExtension.create(issuer.publicKey),
-      ...(addresses ? [alternativeNames(name, addresses)] : []),
+      ...(addresses ? [alternativeNames([name, ...hostNames], addresses)] : []),
     ],
   });
   return { cert: cert.toString("pem"), key: await keyText(keys.privateKey) };
 }
 
-/** Older versions of pgBackRest compare even an address only with the DNS names. */
-function alternativeNames(name: string, addresses: readonly string[]): x509.Extension {
+/** Older versions of pgBackRest and libpq compare even an address only with the DNS names. */
+function alternativeNames(names: readonly string[], addresses: readonly string[]): x509.Extension {
   return new x509.SubjectAlternativeNameExtension([
-    ...[name, ...addresses].map((value) => ({ type: "dns", value }) as const),
+    ...[...names, ...addresses].map((value) => ({ type: "dns", value }) as const),
     ...addresses.map((value) => ({ type: "ip", value }) as const),
   ]);
 }
@@ -102,7 +115,7 @@ export function expiryOf({ cert }: KeyedCertificate): number | null {
 }
 
 /** A certificate never outlives its CA. */
-function lifetime(now: number, limit?: Date): { notBefore: Date; notAfter: Date } {
+function lifetime(now: number, limit?: Date): Validity {
   const end = new Date(now);
   end.setUTCFullYear(end.getUTCFullYear() + lifetimeYears);
   return {

@@ -25,6 +25,9 @@ export const databaseRequest = z.discriminatedUnion("ask", [
 ]);
 export type DatabaseRequest = z.infer<typeof databaseRequest>;
 
+/** The server uses the certificate from the fleet's CA. An agent before level 2 leaves it out. */
+const hasFleetCertificate = z.boolean().exactOptional();
+
 /** One node's server. It has no query text and no value of a setting, so every role may see it. */
 const status = z.object({
   version: name,
@@ -46,6 +49,7 @@ const status = z.object({
   lagBytes: count.nullable(),
   /** The server has loaded the settings and clients of the node's policy. */
   isCurrent: z.boolean(),
+  hasFleetCertificate,
   pendingRestart: rows(name),
   /** Declared settings that have another value, and the statement that removes it. */
   overrides: rows(z.object({ name, by: longValue, reset: longValue })),
@@ -85,7 +89,7 @@ export const databaseAnswers = {
   /** `error` is that of the last attempt since the node has booted. */
   checksums: z.object({ isRunning: z.boolean(), percent: count.nullable(), error: sentence.nullable() }),
   /** `loginError` is null if the new user could log in at the group's address. */
-  create: z.object({ loginError: sentence.nullable() }),
+  create: z.object({ loginError: sentence.nullable(), hasFleetCertificate }),
   sessionState,
   source,
   compare: z.object({

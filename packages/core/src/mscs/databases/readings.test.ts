@@ -24,5 +24,7 @@ it.each([
 ])("writes the connection string of a group with the addresses %j", (addresses, rest) => {
   const resources = addresses.map((address) => ({ type: "ipAddress", address }) as never);
   const target = { pair: samplePair(), group: sampleGroup({ resources }), resource: { port: 5433 } as never };
-  expect(connectionUri(target, { database: "a/b", user: "me@shop" })).toBe(`postgresql://me%40shop@${rest}`);
+  expect(connectionUri(target, { database: "a/b", user: "me@shop" }, { verifies: false })).toBe(
+    `postgresql://me%40shop@${rest}`,
+  );
 });

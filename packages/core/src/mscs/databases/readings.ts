@@ -1,5 +1,6 @@
 /** What follows from the status of a database's servers: its load, and how clients connect. */
 import type { MscsPolicy } from "../types.ts";
+import { databaseCaFile } from "./certificate.ts";
 import type { DeclaredDatabase } from "./declared.ts";
 import type { DatabaseStatus } from "./messages.ts";
 
@@ -24,14 +25,18 @@ export const addressesOfDatabase = ({ group }: Pick<DeclaredDatabase, "group">):
 export function connectionUri(
   target: Pick<DeclaredDatabase, "group" | "resource"> & { pair: Pick<MscsPolicy, "nodes"> },
   { database, user, password }: { database: string; user: string; password?: string },
+  { verifies }: { verifies: boolean },
 ): string {
   const [shared] = addressesOfDatabase(target);
   const hosts = (shared === undefined ? target.pair.nodes.map(({ address }) => address) : [shared]).map(
     (address) => `${address.includes(":") ? `[${address}]` : address}:${target.resource.port}`,
   );
   const login = [user, ...(password === undefined ? [] : [password])].map(uriPart).join(":");
-  const options = shared === undefined ? "?target_session_attrs=read-write" : "";
-  return `postgresql://${login}@${hosts.join()}/${uriPart(database)}${options}`;
+  const options = [
+    ...(shared === undefined ? ["target_session_attrs=read-write"] : []),
+    ...(verifies ? ["sslmode=verify-full", `sslrootcert=${databaseCaFile}`] : []),
+  ].join("&");
+  return `postgresql://${login}@${hosts.join()}/${uriPart(database)}${options && `?${options}`}`;
 }
 
 /** People paste the URI into a shell, so quotes and parentheses are encoded too. */

@@ -50,7 +50,7 @@ const say = defineMessages({
   "client-invalid": (line: string, cause: string, hasSsl: boolean) =>
     error(
       `PostgreSQL cannot use the line "${line}": ${cause}.`,
-      hasSsl ? correct : "Set ssl, ssl_cert_file and ssl_key_file, or write host instead of hostssl.",
+      hasSsl ? correct : "Turn ssl on, or write host instead of hostssl.",
     ),
   "no-client-ca": () =>
     error("PostgreSQL has no CA to verify the certificates of clients with.", "Set ssl_ca_file."),

@@ -67,7 +67,7 @@ export const replicatedPostgresql = defineResourceType({
     {
       name: "tlsCaFile",
       title: "CA certificate",
-      help: "A file on both nodes. The replica then connects only with TLS, and verifies the primary's certificate.",
+      help: "For your own certificates instead of the fleet's: a file on both nodes, with which the replica verifies the primary.",
       kind: "path",
       ...optional,
       isSparse: true,

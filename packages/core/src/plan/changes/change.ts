@@ -46,6 +46,9 @@ export const change = defineMessages({
   observer: () => "gets the addresses of the services, to check them from outside",
   stray: () => "runs a policy that this controller does not know, and gets this one",
   certificate: () => "gets a renewed certificate for the witness",
+  "database-certificate": () =>
+    "gets the fleet's certificate for PostgreSQL, which uses it without a restart unless it has its own",
+  "database-ca": (path: string) => `gets ${path}, with which applications verify the databases`,
 
   "terms-added": (name: string) => `decides the takeovers of ${name}, on TCP port ${termPort}`,
   "terms-removed": (name: string) => `no longer decides the takeovers of ${name}`,

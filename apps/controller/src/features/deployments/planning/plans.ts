@@ -16,7 +16,13 @@ import type { NewestBundles } from "../../nodes/newest-bundles.ts";
 import { type ClusterSecrets } from "../../secrets/cluster-secrets.ts";
 import type { NamedSecrets } from "../../secrets/named-secrets.ts";
 import { isLagging, type ProgressSources } from "../node-progress.ts";
-import { isStrayIn, needsCertificateIn, recipientsOf, type Scope } from "../recipients.ts";
+import {
+  isStrayIn,
+  needsCertificateIn,
+  needsDatabaseTlsIn,
+  recipientsOf,
+  type Scope,
+} from "../recipients.ts";
 import { notInFile, retryWarning, revertWarning } from "../refusals.ts";
 import type { Rollouts } from "../rollout.ts";
 import { inventoryOf } from "./inventory.ts";
@@ -217,9 +223,11 @@ export function planIntent(
   const latest = namedSecrets
     .availableTo(actor, intent)
     .filter(({ cluster }) => !pinned.some((secret) => secret.cluster === cluster));
-  const nodes = reported.nodes.map((node) =>
-    needsCertificateIn(planner, scope, node.name) ? { ...node, needsCertificate: true } : node,
-  );
+  const nodes = reported.nodes.map((node) => ({
+    ...node,
+    ...(needsCertificateIn(planner, scope, node.name) && { needsCertificate: true }),
+    ...(needsDatabaseTlsIn(planner, scope, node.name) && { needsDatabaseTls: true }),
+  }));
   const inventory = { ...reported, nodes, secrets: [...latest, ...pinned] };
   return inThread("makePlan", {
     intent,

@@ -53,9 +53,10 @@ export async function createDatabase(
   }
   await db.audit.append(event("done"));
   void readings.read(database);
-  const { loginError } = answer.value;
+  const { loginError, hasFleetCertificate = false } = answer.value;
+  const login = { database: isForReplication ? "postgres" : name, user: name, password };
   return {
-    uri: connectionUri(database, { database: isForReplication ? "postgres" : name, user: name, password }),
+    uri: connectionUri(database, login, { verifies: hasFleetCertificate && context.isTlsDeployed(database) }),
     loginError: loginError && secretMasker([password])(loginError),
   };
 }

@@ -9,9 +9,8 @@ import {
   type InstanceView,
   sourceName,
 } from "@bulkhead/core/mscs";
-import type { Base } from "../../../base/feature.ts";
 import { observe } from "../catalog.ts";
-import type { Readings } from "./readings.ts";
+import type { PostgresqlContext } from "../context.ts";
 
 /** However many people watch a database, its servers are asked at most this often. */
 const maxAgeMs = 2_000;
@@ -19,7 +18,7 @@ const maxAgeMs = 2_000;
 const patienceMs = 3_000;
 
 export async function databaseView(
-  sources: Pick<Base, "live" | "clock"> & { readings: Readings },
+  sources: Pick<PostgresqlContext, "live" | "clock" | "readings" | "isTlsDeployed">,
   database: Database,
 ): Promise<DatabaseView> {
   const { readings, clock } = sources;
@@ -36,7 +35,10 @@ export async function databaseView(
     const standby = followers.some((one) => one.node === node) ? "follower" : "replica";
     return { node, role: isPrimary ? "primary" : status || reported ? standby : null, status, readAt, error };
   });
-  const names = readings.running(database)[0]?.status.databases ?? [];
+  const running = readings.running(database);
+  const names = running[0]?.status.databases ?? [];
+  const verifies =
+    running.every(({ status }) => status.hasFleetCertificate) && sources.isTlsDeployed(database);
   return {
     cluster: pair.cluster,
     group: group.name,
@@ -48,7 +50,7 @@ export async function databaseView(
       // An application's database is the one that people want to copy.
       .filter(({ name }) => name !== "postgres" || names.length === 1)
       .map(({ name, owner }) => ({ database: name, user: owner }))
-      .map((login) => ({ ...login, uri: connectionUri(database, login) })),
+      .map((login) => ({ ...login, uri: connectionUri(database, login, { verifies }) })),
     transactionsPerSecond: readings.transactionsPerSecond(database),
     logName: serverLogName(group.name, resource.name),
     following: followingOf(database, followers),

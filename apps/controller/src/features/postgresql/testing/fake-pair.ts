@@ -33,6 +33,7 @@ export class FakePair {
   following: NonNullable<InstanceView["following"]> = "streaming";
   isReplicaReady = true;
   hasQuorum = true;
+  hasFleetCertificate = true;
   /** A server doesn't start with this value of max_connections. */
   fatalLimit = "";
   /** A replica takes its request to restart only at `release`. */
@@ -132,7 +133,8 @@ export class FakePair {
     }
     if (request.ask === "status") return ok(this.#status(agent));
     if (request.ask === "check") return ok({ findings: this.findings });
-    if (request.ask === "create") return ok({ loginError: null });
+    if (request.ask === "create")
+      return ok({ loginError: null, hasFleetCertificate: this.hasFleetCertificate });
     if (request.ask !== "restartReplica") return { code: "failed", message: "unknown" };
     if (this.isHeld) this.#waiting = agent;
     else this.#restart(agent);
@@ -190,6 +192,7 @@ export class FakePair {
       oldestTransaction: null,
       lagBytes: isPrimary ? null : 0,
       isCurrent,
+      hasFleetCertificate: this.hasFleetCertificate,
       pendingRestart: isCurrent && limit !== wanted ? ["max_connections"] : [],
       overrides: isPrimary ? this.overrides : [],
     };

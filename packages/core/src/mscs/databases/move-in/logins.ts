@@ -35,7 +35,7 @@ const say = defineMessages({
   "no-tls": (users: string[], node: string) =>
     error(
       `The source's connections of ${formatList(users)} use TLS, which PostgreSQL on ${node} doesn't offer.`,
-      `Declare ssl, ssl_cert_file and ssl_key_file. If no client requires TLS, ${leaveBehindHint("setting", "ssl")}.`,
+      `Turn ssl on in the settings of the pair. If no client requires TLS, ${leaveBehindHint("setting", "ssl")}.`,
     ),
 });
 
