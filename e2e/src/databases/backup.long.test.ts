@@ -4,6 +4,7 @@ import { parseDocument } from "yaml";
 import { snapshot, waitForHealthyPair } from "../fleet.ts";
 import { sh, witness } from "../machines/first-site.ts";
 import { enrollAsPrinted, installController } from "../machines/installed.ts";
+import { addDeadMansSwitch, savePassphrase } from "../machines/remaining-steps.ts";
 import { waitUntilOnline } from "../machines/steps.ts";
 import { commits, rows, trustShop } from "../replicated/admin.ts";
 import { heal, nodes, patience, protectedPair, sql } from "../replicated/pair.ts";
@@ -57,12 +58,14 @@ async function expectCaught(script: string, repair: string, cause: RegExp): Prom
   await expect.poll(codes, patience).not.toContain("restore-test-failed");
 }
 
-it("leads from init to a green doctor with two more commands", async () => {
+it("leads from init to a green doctor with its remaining steps", async () => {
   const receiver = `require("http").createServer((_, answer) => answer.end()).listen(9000)`;
   await sh("client", `systemd-run -q --unit receiver /run/lab/node -e '${receiver}'`);
   key = printed(await init("--database app --backup"), /(?<=shown only once:\s+)\S+/);
   await typed("bulkhead alerts add webhook duty --to http://10.77.0.200:9000/");
   await typed("bulkhead alerts test duty");
+  await addDeadMansSwitch(typed, "http://10.77.0.200:9000/");
+  await savePassphrase(typed);
   await typed("bulkhead doctor");
   expect(await lastTest()).toBeGreaterThan(0);
   await expect.poll(() => typed("bulkhead show sql"), patience).toMatch(/^Restorable: .* to now/m);

@@ -160,26 +160,17 @@ describe.skipIf(!tiers.includes("back"))("the doctor", () => {
     expect(await doctor("controller")).not.toMatch(/contact point/);
   });
 
-  it("names a missing backup", { tags: "long" }, async () => {
+  it("names a passphrase that nobody has saved", { tags: "long" }, async () => {
     const directory = mkdtempSync(join(tmpdir(), "bulkhead-doctor-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
-    const passphrase = join(directory, "passphrase");
-    writeFileSync(passphrase, "two rooms and a wall", { mode: 0o600 });
+    const file = join(directory, "passphrase");
     expect(await bulkhead("doctor", "controller")).toMatchObject({
       code: 1,
-      stdout: expect.stringContaining("No backup is recorded"),
+      stdout: expect.stringContaining("controller:passphrase-not-saved"),
     });
-    expect(
-      await bulkhead(
-        "server",
-        "backup",
-        join(directory, "backup"),
-        "--data",
-        data,
-        "--passphrase-file",
-        passphrase,
-      ),
-    ).toMatchObject({ code: 0 });
+    const show = ["server", "passphrase", "--data", data];
+    writeFileSync(file, (await bulkhead(...show)).stdout, { mode: 0o600 });
+    expect(await bulkhead(...show, "--passphrase-file", file)).toMatchObject({ code: 0 });
     expect(await doctor("controller")).not.toMatch(/backup/);
   });
 

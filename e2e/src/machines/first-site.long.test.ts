@@ -4,6 +4,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { owner, pairView, servedBy, waitForHealthyPair } from "../fleet.ts";
 import { keepJournalsOnFailure } from "../journals.ts";
+import { protectController, startWebhook } from "../manual/site.ts";
 import { inClient, inNode, installed, until, vip } from "../system.ts";
 import type { Background } from "./background.ts";
 import { bareSystem } from "./bare-system.ts";
@@ -125,7 +126,7 @@ it(`the manual's commands make a protected site on ${variant}`, async () => {
 });
 
 if (!standIn)
-  it("a backup and a contact point make the doctor green", async () => {
+  it("the remaining steps make the doctor green", async () => {
     const uri = (await runOn(controller, `${command(/ database create /)} 2>/dev/null`)).trim();
     await trustDatabases("web-1");
     expect(await sh("client", `psql -At '${uri}'`, "SELECT current_database()")).toBe("shop\n");
@@ -134,15 +135,11 @@ if (!standIn)
       "Restore test: passed",
     );
     await runOn(controller, command(/ database backup /));
-    await runOn(controller, command(/ alerts add /).replace(/https:\S+/, "http://127.0.0.1:9/"));
+    await runOn(controller, command(/ alerts add webhook /).replace(/https:\S+/, "http://127.0.0.1:9/"));
     expect(await runOn(controller, command(/^bulkhead show /))).toContain("Restore test: passed");
     expect(await runOn(controller, command(/^bulkhead logs /))).toContain("database system is ready");
-    // The timer is due a minute after the last daemon-reload, which the setup of the database's backups has caused.
-    await until(
-      "the controller's backup",
-      () => sh(controller, "ls /var/backups/bulkhead/*.backup"),
-      120_000,
-    );
+    await startWebhook();
+    await protectController();
     console.log(await runOn(controller, command(/^bulkhead doctor/)));
     await expectHealthy();
   });

@@ -21,6 +21,7 @@ import {
   sh,
 } from "./first-site.ts";
 import { command, databaseCommands, unusedCommands } from "./manual.ts";
+import { addDeadMansSwitch, savePassphrase } from "./remaining-steps.ts";
 import {
   applyFirstFleet,
   bootOnly,
@@ -115,14 +116,13 @@ describe(`the path to production on fresh machines ${suite}`, () => {
     await expectProtected();
   });
 
-  it("is ready for production after a test message, a backup and a drill", async () => {
+  it("is ready for production after a test message, the remaining steps and a drill", async () => {
     await once(webhook.listen(0, "127.0.0.1"), "listening");
     const to = `http://127.0.0.1:${(webhook.address() as AddressInfo).port}/`;
     await runLocally(`bulkhead alerts add webhook duty --to ${to}`);
     await runLocally("bulkhead alerts test duty");
-    const phrase = join(data, "passphrase");
-    writeFileSync(phrase, "a long passphrase for the test", { mode: 0o600 });
-    await runLocally(`bulkhead server backup ${data}.backup --passphrase-file ${phrase}`);
+    await addDeadMansSwitch(runLocally, to);
+    await savePassphrase(runLocally);
     expect(await seriousRisks()).toEqual(["data:no-backup:sql"]);
     await runLocally("bulkhead doctor --accept data:no-backup:sql --reason 'A test database'");
     expect(await seriousRisks()).toEqual([]);

@@ -6,5 +6,6 @@ export default sequenceConfig(import.meta.dirname, [
   "in-use.long.test.ts",
   "life-cycle.test.ts",
   "production.long.test.ts",
+  "safe-defaults.long.test.ts",
   "second-day.long.test.ts",
 ]);

@@ -12,6 +12,7 @@ import {
   enrollMachines,
   healthySite,
   onController,
+  protectController,
   spare,
   startWebhook,
   useBareMachines,
@@ -25,7 +26,8 @@ it("sets up the site", async () => {
   await deploySite();
   await runOn(controller, command(/ database backup /));
   await startWebhook();
-  await onController({ command: `${command(/ alerts add /)}\n${command(/ alerts test /)}` });
+  await onController({ command: `${command(/ alerts add webhook /)}\n${command(/ alerts test /)}` });
+  await protectController();
   await enroll(spare, "front", await runOn(controller, "bulkhead nodes token --role front"));
   await waitUntilOnline([spare]);
   await healthySite();

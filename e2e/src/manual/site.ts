@@ -7,6 +7,7 @@ import { bareSystem } from "../machines/bare-system.ts";
 import { all, front, pair, sh, witness } from "../machines/first-site.ts";
 import { buildPackage, installController, runOn } from "../machines/installed.ts";
 import { command } from "../machines/manual.ts";
+import { addDeadMansSwitch, savePassphrase } from "../machines/remaining-steps.ts";
 import { bootOnly, setUpWebServer, startMachines, waitUntilOnline } from "../machines/steps.ts";
 import { copyDirectory } from "../postgresql/guides.ts";
 import { installed, until, vip } from "../system.ts";
@@ -62,10 +63,12 @@ async function serveShop(): Promise<void> {
 }
 
 /** Boots the machines before the file's tests, and installs the controller. */
-export function useBareMachines(): void {
+export function useBareMachines(): { packageFile: string } {
+  const built = { packageFile: "" };
   let machines: Background | undefined;
   beforeAll(async () => {
     const [system, file] = await Promise.all([bareSystem("trixie"), buildPackage(undefined, false)]);
+    built.packageFile = file;
     machines = startMachines("--system", system);
     await bootOnly(machines, [...all, spare]);
     installed.node = controller;
@@ -74,6 +77,7 @@ export function useBareMachines(): void {
   });
   beforeEach(keepJournalsOnFailure);
   afterAll(() => machines?.stop());
+  return built;
 }
 
 /** `tokens` is the output of `bulkhead nodes token`. */
@@ -123,12 +127,17 @@ export async function deploySite(): Promise<void> {
 export async function prepareForProduction(): Promise<void> {
   await startWebhook();
   await showOutputs("deployed", async (block) => {
-    // A reader is slower than the timer of the controller's first backup.
-    if (block.command === "bulkhead doctor")
-      await until("a backup", () => sh(controller, "ls /var/backups/bulkhead/*.backup"), 240_000);
+    if (block.command === "bulkhead doctor") await protectController();
     return await onController(block);
   });
   await healthySite();
+}
+
+/** Needs the webhook. */
+export async function protectController(): Promise<void> {
+  const run = (line: string) => runOn(controller, line);
+  await addDeadMansSwitch(run, "http://127.0.0.1:9099/ping");
+  await savePassphrase(run);
 }
 
 export async function startWebhook(): Promise<void> {

@@ -56,6 +56,7 @@ const patchVerbs = [
  * - `keepalived.*`: `keepalived.inspect` takes `ask`, a list of addresses to
  *   send ARP requests for, separated by spaces. `keepalived.switch` takes `step`. See `keepalived.ts`.
  * - `node.bundle`: returns the applied `BundleEnvelope`.
+ * - `node.controllerBackup`: `request` is a `CopyRequest` as JSON.
  * - `node.database`: `request` is a `DatabaseRequest` as JSON.
  * - `node.inspect`: `query` is a `MachineQuery` as JSON. Returns a `MachineReport`.
  * - `node.logs`: `query` is a `JournalQuery` as JSON. Returns a `JournalPage`.
@@ -75,6 +76,7 @@ export const commandVerbs = [
   "keepalived.inspect" as const,
   "keepalived.switch" as const,
   "node.bundle" as const,
+  "node.controllerBackup" as const,
   "node.database" as const,
   "node.inspect" as const,
   "node.logs" as const,

@@ -1,5 +1,6 @@
 /** The protocol between controller and agents: messages, bundles, sealed secrets, tokens and keys. */
 // Use `export *`: a named export would pull both tiers into every bundle of the agent.
+export * from "./backup-copies.ts";
 export * from "./bundles/bundle.ts";
 export type { BundlePayload } from "./bundles/bundle-payload.ts";
 export type { BundleSecrets } from "./bundles/bundle-secrets.ts";

@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { layered } from "./layers.ts";
 
 const layers = `base machine inspect link modules policy
-  systemd logs keepalived patch pools update outside-checks.ts
+  systemd logs keepalived patch pools update outside-checks.ts controller-backups.ts
   daemon enrollment commands main.ts`;
 const { unplaced, upward } = layered("agents/node/src", layers.split(/\s+/));
 

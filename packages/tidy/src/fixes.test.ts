@@ -76,6 +76,8 @@ const commandsWithoutButton = [
   "patch instead",
   "audit send-to",
   "server backup",
+  "server passphrase",
+  "alerts add deadman",
   "database restore",
   "database backup --stanza",
 ];

@@ -14,7 +14,6 @@ const exceptions: Record<string, string> = {
   "apps/cli/src/connect.ts": "The controller's own file.",
   "apps/cli/src/login.ts": "The command's own file.",
   "apps/cli/src/running-controllers.ts": "/proc",
-  "apps/controller/src/command/backup/backup.ts": "The controller's own files.",
   "agents/node/src/enrollment/logged-script.ts": "The agent's own log.",
   "agents/node/src/enrollment/proxy-settings.ts": "The agent's own file.",
 };

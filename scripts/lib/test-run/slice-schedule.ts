@@ -46,9 +46,10 @@ export const codeOfSlices: readonly [names: RegExp, paths: readonly string[]][] 
   [/^(truth|coverage-)/, [...core("services", "outside"), ...features("services")]],
   [/^console|^database-page$/, ["apps/console", "packages/ui"]],
   [
-    /^(machines|production|first-site|second-day|manual)/,
+    /^(machines|production|first-site|second-day|safe-defaults|manual)/,
     ["agents/node/src/enrollment", "apps/cli", "docs/getting-started"],
   ],
+  [/^safe-defaults$/, ["agents/postgresql", "docs/guides/backup.md", ...features("backup-copies")]],
   [/^manual-guides$/, ["docs/guides"]],
   [/package|^upgrade-/, ["scripts/lib/package", "agents/node/src/update", "packages/protocol", "prisma"]],
   [/^long-(unit|simulation|exploration|safeguards)$/, ["packages/core", "packages/testkit"]],

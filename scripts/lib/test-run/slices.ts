@@ -360,6 +360,12 @@ export const slices: readonly Part[] = [
     variant: "trixie",
     programs: systemBuilder,
   }),
+  slice("safe-defaults", "A site with every default: a capture, a damaged row and a lost controller", {
+    folder: "machines",
+    files: ["safe-defaults.long"],
+    variant: "trixie",
+    programs: { ...systemBuilder, tcpdump: "tcpdump" },
+  }),
   slice("second-day", "Growing, repairing and leaving a site, by what Bulkhead prints", {
     folder: "machines",
     files: ["second-day.long"],

@@ -32,6 +32,8 @@ export interface NodePaths {
   outdatedProcesses: string;
   /** 0600: the last switch from or to keepalived. */
   keepalivedSwitch: string;
+  /** 0700: the controller's encrypted backups. */
+  controllerBackups: string;
   /** 0700: one directory per service module. */
   moduleState(service: string): string;
   socket: string;
@@ -55,6 +57,7 @@ export function nodePaths(root: string): NodePaths {
     installedVersion: join(root, "var/lib/bulkhead/installed-version.json"),
     outdatedProcesses: join(root, "run/bulkhead-outdated-processes.json"),
     keepalivedSwitch: join(root, "var/lib/bulkhead/keepalived-switch.json"),
+    controllerBackups: join(root, "var/lib/bulkhead/controller-backups"),
     moduleState: (service) => join(root, "var/lib/bulkhead", service),
     socket: join(root, "run/bulkhead/agent.sock"),
     machineId: join(root, "etc/machine-id"),

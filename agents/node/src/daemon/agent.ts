@@ -36,6 +36,7 @@ import type { Identity } from "../base/identity.ts";
 import type { AgentFacts } from "../base/local-protocol.ts";
 import type { NodePaths } from "../base/paths.ts";
 import { orNull } from "../base/system-files.ts";
+import { keepControllerBackup } from "../controller-backups.ts";
 import { inspectMachine } from "../inspect/inspect-machine.ts";
 import { surveyMachine } from "../inspect/survey.ts";
 import { detectKeepalived } from "../keepalived/detect.ts";
@@ -78,6 +79,7 @@ const defaultPeriods: AgentPeriods = { resumeMs: 2_000, inventoryMs: 5_000 };
 /** These change nothing in the status. */
 const unreportedVerbs: readonly CommandVerb[] = [
   "outside.check",
+  "node.controllerBackup",
   "node.database",
   "node.usage",
   "node.pools",
@@ -284,6 +286,8 @@ export class Agent {
           args,
           this.#policies.frontPolicy?.vips.map(({ address }) => address) ?? [],
         );
+      if (verb === "node.controllerBackup")
+        return await keepControllerBackup(this.#options.paths.controllerBackups, args.request ?? "");
       if (verb === "node.pools") return await handlePools(args.request ?? "");
       if (verb === "node.logs")
         return await readNodeLogs(args.query ?? "", this.#policies.policy, this.#databases);

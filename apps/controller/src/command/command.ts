@@ -4,6 +4,7 @@ import { StartupError } from "../base/startup-error.ts";
 import { runController } from "../server/run.ts";
 import { backupTo, restoreFrom, type Terminal } from "./backup-commands.ts";
 import { fingerprint } from "./fingerprint.ts";
+import { showPassphrase } from "./passphrase.ts";
 import { fields, type Settings } from "./setting-fields.ts";
 import { settingsFrom } from "./settings.ts";
 import { setupLink } from "./setup-link.ts";
@@ -62,6 +63,13 @@ function addBackups(command: Command, terminal: Terminal): void {
       .action((file: string, options: { passphraseFile?: string }) =>
         handler({ file, ...options, settings: settingsOf(command), terminal }),
       );
+  command
+    .command("passphrase")
+    .description("show the passphrase of the backups that the nodes keep, and check your copy of it")
+    .option("--passphrase-file <file>", "check the copy in this file instead")
+    .action((options: { passphraseFile?: string }) =>
+      showPassphrase({ ...options, dataDir: settingsOf(command).data, terminal }),
+    );
 }
 
 function settingsOf(command: Command): Settings {

@@ -7,6 +7,7 @@ import type { Base } from "../base/feature.ts";
 import { RunningFeatures } from "../base/running-features.ts";
 import { startAgentUpdates } from "./agent-updates/feature.ts";
 import { startAudit } from "./audit/feature.ts";
+import { startBackupCopies } from "./backup-copies/feature.ts";
 import { startClusterEvents } from "./cluster-events/feature.ts";
 import { startCommands } from "./commands/feature.ts";
 import { startControllers } from "./controllers/feature.ts";
@@ -141,9 +142,12 @@ export async function startFeatures(
     startMetrics(base, { people, controllers, deployments, status, audit, incidents, notifications }),
     "metrics",
   );
+  const { databaseUrl } = facts;
+  const backupCopies = all.add(await startBackupCopies(base, { nodes, databaseUrl }), "backup-copies");
   all.add(
     startDoctor(base, {
-      databaseUrl: facts.databaseUrl,
+      databaseUrl,
+      backupCopies,
       secrets,
       nodes,
       controllers,

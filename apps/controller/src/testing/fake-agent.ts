@@ -255,7 +255,8 @@ export class FakeAgent {
   }
 
   #command(command: Command): void {
-    if (polls.has(command.verb) && !this.takesPolls)
+    // No test wants the copies among its commands, and without a list the controller takes no backup.
+    if (command.verb === "node.controllerBackup" || (polls.has(command.verb) && !this.takesPolls))
       return this.send({ type: "commandResult", id: command.id, result: { code: "ok", message: "" } });
     this.commands.push(command);
     const bundle = { code: "ok", message: "", data: this.envelope } as const;

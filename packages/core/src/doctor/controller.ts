@@ -4,6 +4,7 @@ import { fixTo, fixWith } from "../fixes/fix.ts";
 import { defineMessages } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
 import type { Place } from "../problems/index.ts";
+import { copyAgeMaxMs } from "./backup-copies.ts";
 import { createRisk } from "./create.ts";
 import type { Risk } from "./risk.ts";
 
@@ -16,6 +17,10 @@ export interface ControllerReadiness {
   lastBackupAt: number | null;
   /** The last backup that the package has written to the controller's own disk. It doesn't count as `lastBackupAt`. */
   lastNightlyBackupAt?: number | null;
+  /** The newest backup that a node on another machine keeps. */
+  lastCopyAt: number | null;
+  /** An admin has shown that they have the passphrase of those backups. */
+  isPassphraseSaved: boolean;
   /** What TLS verifies about the database server. `local`: the connection never leaves the machine. */
   database: { sslmode: string; verifies: "local" | "host" | "authority" | "nothing" };
   /** The other controllers. `obstacle` says why one could not take over. */
@@ -34,8 +39,8 @@ const contactText = ({ name, state }: Contacts[number]): string =>
     ? `The last delivery or test failed for ${name}.`
     : `${name} has not been tested with its current settings.`;
 
-const backupFix = "Run bulkhead server backup FILE every night, and copy the file to another machine.";
-const withoutStandby = "If the controller fails, nodes still fail over, but nobody is notified.";
+const backupFix =
+  "Connect another machine that has a current agent. The controller then keeps its backups there.";
 
 const say = defineMessages({
   "no-contact": () => ({
@@ -68,7 +73,12 @@ const say = defineMessages({
     message:
       "The controller's backups are on its own machine. If that disk is lost, every node must be enrolled again.",
     evidence: [`The last nightly backup was made at ${new Date(at).toISOString()}.`],
-    fix: `Copy ${nightlyBackupDirectory} to another machine regularly, and keep the passphrase there too. Then accept this risk.`,
+    fix: backupFix,
+  }),
+  "passphrase-not-saved": () => ({
+    message: "If the controller's machine dies, its backups on the other machines cannot be opened.",
+    evidence: ["No admin has confirmed that they have saved the passphrase."],
+    fix: "Save the passphrase outside the fleet. On the controller's machine, run: bulkhead server passphrase",
   }),
   "database-unverified": ({ sslmode, verifies }: ControllerReadiness["database"]) => ({
     message: "Another machine could pose as the controller's database.",
@@ -77,21 +87,32 @@ const say = defineMessages({
     ],
     fix: "Add sslmode=verify-full and sslrootcert=FILE to the database URL.",
   }),
-  "no-standby": () => ({
-    message: withoutStandby,
-    evidence: ["There is no standby controller, and no working dead man's switch."],
-    fix: "Add a dead man's switch as a contact point, or add a standby controller.",
-    repair: { advice: null, actions: [{ kind: "show", what: "contacts", name: "" } as const] },
+  "no-dead-mans-switch": () => ({
+    message: "If the controller's machine dies, nobody is notified, of that or of any later failure.",
+    evidence: ["There is no working dead man's switch."],
+    fix: "At a service such as Healthchecks, create a check that expects a request every minute. Save its URL in a file, and run: bulkhead alerts add deadman NAME --to-file FILE",
+    repair: {
+      advice:
+        "At a service such as Healthchecks, create a check that expects a request every minute. Add its URL as a dead man's switch.",
+      actions: [{ kind: "show", what: "contacts", name: "" } as const],
+    },
   }),
   "standbys-unready": (standbys: ControllerReadiness["standbys"]) => ({
-    message: withoutStandby,
+    message: "No standby controller could take over. If the controller fails, nodes still fail over.",
     evidence: standbys.map(({ url, obstacle }) => `${url}: ${obstacle}`),
     fix: "Repair the standby controller. See bulkhead controllers.",
   }),
 });
 
 export function controllerRisks(facts: ControllerReadiness, now: number): Risk[] {
-  const risks = [contactRisk(facts), backupRisk(facts, now), databaseRisk(facts), standbyRisk(facts)];
+  const risks = [
+    contactRisk(facts),
+    watchRisk(facts),
+    backupRisk(facts, now),
+    passphraseRisk(facts),
+    databaseRisk(facts),
+    standbyRisk(facts),
+  ];
   return risks.filter((risk) => risk !== null);
 }
 
@@ -110,14 +131,15 @@ function contactRisk({ place, contacts }: ControllerReadiness): Risk | null {
 }
 
 function backupRisk(
-  { place, lastBackupAt, lastNightlyBackupAt }: ControllerReadiness,
+  { place, lastBackupAt, lastNightlyBackupAt, lastCopyAt }: ControllerReadiness,
   now: number,
 ): Risk | null {
+  if (lastCopyAt !== null && now - lastCopyAt <= copyAgeMaxMs) return null;
   if (lastBackupAt !== null && now - lastBackupAt <= backupAgeMaxMs) return null;
-  const at = Math.max(lastBackupAt ?? 0, lastNightlyBackupAt ?? 0);
+  if (lastNightlyBackupAt && now - lastNightlyBackupAt <= backupAgeMaxMs)
+    return createRisk("backup-on-controller", { place }, say("backup-on-controller", lastNightlyBackupAt));
+  const at = Math.max(lastBackupAt ?? 0, lastNightlyBackupAt ?? 0, lastCopyAt ?? 0);
   if (at === 0) return createRisk("no-recent-backup", { place }, say("no-backup"));
-  if (now - at <= backupAgeMaxMs)
-    return createRisk("backup-on-controller", { place }, say("backup-on-controller", at));
   return createRisk("no-recent-backup", { place, severity: "warn" }, say("backup-old", at, now));
 }
 
@@ -127,9 +149,17 @@ function databaseRisk({ place, database }: ControllerReadiness): Risk | null {
   return createRisk("database-unverified", { place, severity }, say("database-unverified", database));
 }
 
-function standbyRisk({ place, standbys, hasDeadMansSwitch }: ControllerReadiness): Risk | null {
-  if (standbys.length === 0)
-    return hasDeadMansSwitch ? null : createRisk("single-controller", { place }, say("no-standby"));
-  if (standbys.some(({ obstacle }) => obstacle === null)) return null;
-  return createRisk("single-controller", { place, severity: "warn" }, say("standbys-unready", standbys));
+/** A standby is no substitute, because it can lose its database or its network together with the active controller. */
+function watchRisk({ place, hasDeadMansSwitch }: ControllerReadiness): Risk | null {
+  return hasDeadMansSwitch ? null : createRisk("no-dead-mans-switch", { place }, say("no-dead-mans-switch"));
+}
+
+function passphraseRisk({ place, lastCopyAt, isPassphraseSaved }: ControllerReadiness): Risk | null {
+  if (lastCopyAt === null || isPassphraseSaved) return null;
+  return createRisk("passphrase-not-saved", { place }, say("passphrase-not-saved"));
+}
+
+function standbyRisk({ place, standbys }: ControllerReadiness): Risk | null {
+  if (standbys.length === 0 || standbys.some(({ obstacle }) => obstacle === null)) return null;
+  return createRisk("single-controller", { place }, say("standbys-unready", standbys));
 }

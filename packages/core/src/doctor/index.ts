@@ -1,5 +1,6 @@
 /** The readiness report: problems, validation, plan warnings and risks in one list. See docs/guides/readiness.md. */
 
+export * from "./backup-copies.ts";
 export * from "./backup-watch.ts";
 export { backupRisks, unprovenRestoreRisk } from "./backups.ts";
 export { blindSpotRisks } from "./blind-spots.ts";

@@ -17,8 +17,8 @@ const checks: readonly [string, readonly Place["kind"][], ...ProblemCode[]][] = 
   ["Clocks are synchronized.", tiers, "clock-unsynchronized", "clock-wrong"],
   ["Automatic updates cannot restart a cluster.", tiers, "unattended-upgrades"],
   ["A contact point works.", ["controller"], "no-alert-contact", "contact-failing"],
-  ["The controller has a recent backup.", ["controller"], "no-recent-backup"],
-  ["A failure of the controller would be noticed.", ["controller"], "single-controller"],
+  ["The controller has a recent backup.", ["controller"], "no-recent-backup", "backup-not-copied"],
+  ["A failure of the controller would be noticed.", ["controller"], "no-dead-mans-switch"],
 ];
 
 /** A check has not passed if its risk was accepted, or if something in its scope could not be checked. */

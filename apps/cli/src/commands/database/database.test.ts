@@ -389,6 +389,21 @@ describe("init", () => {
     expect(sent("databases.create")).toEqual([]);
   });
 
+  it("ends with the controller's serious risks that nobody has accepted", async () => {
+    const risk = (message: string, severity: string, acceptance: object | null = null) => ({
+      message,
+      severity,
+      acceptance,
+      fix: "Fix it.",
+    });
+    const risks = [risk("Accepted.", "serious", {}), risk("Open.", "serious"), risk("Minor.", "warning")];
+    answers["doctor.report"] = () => ({ risks });
+    const { err } = await bulkhead("init", piped);
+    expect(err.slice(err.indexOf("Before production"))).toBe(
+      "Before production:\n  1. Open.\n     Fix it.\n",
+    );
+  });
+
   it("proposes no other service to a script, unless it is stateless", async () => {
     const other = "other\ndb-1 db-2\nwitness-1\nredis-server\n";
     const [refused, stateless] = [await bulkhead("init", other), await bulkhead("init --stateless", other)];

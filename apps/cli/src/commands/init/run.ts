@@ -66,8 +66,22 @@ export async function init(session: Session, dialog: Dialog, options: InitOption
       results.push(await finishDatabase(session, database, deployment.startedAt));
   const hasWork = databases.some(({ name, key }) => name ?? key);
   if (session.json()) print(true, hasWork ? { ...deployment, databases: results } : deployment, String);
-  if (!process.exitCode)
-    dialog.say(
-      "Next: bulkhead status shows the services, bulkhead doctor their risks, and bulkhead export the fleet file.",
-    );
+  if (process.exitCode) return;
+  dialog.say(
+    "Next: bulkhead status shows the services, bulkhead doctor their risks, and bulkhead export the fleet file.",
+  );
+  for (const line of await remainingSteps(session)) dialog.say(line);
+}
+
+/** The controller's serious risks, which only an admin can remove. */
+async function remainingSteps(session: Session): Promise<string[]> {
+  // The service is deployed, so a report that fails or is refused to this role must not fail the command.
+  const report = await session
+    .api()
+    .doctor.report.query({ name: "controller" })
+    .catch(() => null);
+  const steps = (report?.risks ?? [])
+    .filter(({ severity, acceptance }) => severity === "serious" && !acceptance)
+    .map(({ message, fix }, index) => `  ${index + 1}. ${message}\n     ${fix}`);
+  return steps.length === 0 ? [] : ["Before production:", ...steps];
 }

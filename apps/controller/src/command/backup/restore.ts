@@ -2,10 +2,15 @@
 import { mkdir } from "node:fs/promises";
 import { dirname, join, normalize } from "node:path";
 import { type CopiedRows, writeCopy } from "@bulkhead/db";
+import {
+  type BackupHeader,
+  type BackupPart,
+  type EncryptedFile,
+  readParts,
+} from "../../base/backup/content.ts";
 import { writeSecret } from "../../base/secret-files.ts";
 import { StartupError } from "../../base/startup-error.ts";
 import { type DatabaseOptions, takeDatabase } from "../../server/database.ts";
-import { type BackupHeader, type BackupPart, type EncryptedFile, readParts } from "./content.ts";
 
 /** The whole backup is read before anything is changed. A database that has nodes is never touched. */
 export async function restore(options: DatabaseOptions, from: EncryptedFile): Promise<BackupHeader> {

@@ -4,6 +4,7 @@ import { getsIncidents } from "@bulkhead/core/contacts";
 import type { ControllerReadiness } from "@bulkhead/core/doctor";
 import { formatList } from "@bulkhead/core/fleet";
 import { lastBackupSetting, lastNightlyBackupSetting, serverVerification } from "@bulkhead/db";
+import { readPassphrase } from "../../base/backup/passphrase.ts";
 import { controllerPlace } from "./disk-watch.ts";
 import type { Sources } from "./sources.ts";
 
@@ -18,6 +19,8 @@ export async function controllerFacts(sources: Sources): Promise<ControllerReadi
     hasDeadMansSwitch: contacts.some((contact) => !getsIncidents(contact) && contact.failing === null),
     lastBackupAt: Number(await db.settings.get(lastBackupSetting)) || null,
     lastNightlyBackupAt: Number(await db.settings.get(lastNightlyBackupSetting)) || null,
+    lastCopyAt: sources.backupCopies.copier.newestAt,
+    isPassphraseSaved: (await readPassphrase(sources.dataDir).catch(() => null))?.isSaved ?? false,
     database: serverVerification(databaseUrl),
     standbys: controllers
       .list()

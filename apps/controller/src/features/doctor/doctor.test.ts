@@ -41,11 +41,11 @@ it("stores and audits acceptances, and hides them from other roles", async () =>
   const id = "controller:no-recent-backup";
   expect((await rig.mutate("doctor.accept", { id, reason: " " })).status).toBe(400);
   await Promise.all(
-    [id, "controller:no-alert-contact"].map((each) =>
+    [id, "controller:no-alert-contact", "controller:no-dead-mans-switch"].map((each) =>
       rig.mutate("doctor.accept", { id: each, reason: "Other tools." }),
     ),
   );
-  expect(await story.auditOf("risk.accept")).toMatchObject([{ detail: { reason: "Other tools." } }, {}]);
+  expect(await story.auditOf("risk.accept")).toMatchObject([{ detail: { reason: "Other tools." } }, {}, {}]);
 
   const { data } = await rig.mutate<{ token: string }>("tokens.create", {
     name: "web",
@@ -59,7 +59,7 @@ it("stores and audits acceptances, and hides them from other roles", async () =>
   await rig.restart();
   expect(await run(["doctor", "controller"])).toMatchObject({
     code: 0,
-    out: expect.stringContaining("2 accepted"),
+    out: expect.stringContaining("3 accepted"),
   });
   await rig.mutate("doctor.unaccept", { id });
   expect((await report("controller")).verdict).toBe("not-ready");

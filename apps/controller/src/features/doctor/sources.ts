@@ -1,6 +1,7 @@
 /** Everything that the readiness report is collected from. */
 
 import type { Base } from "../../base/feature.ts";
+import type { BackupCopiesFeature } from "../backup-copies/feature.ts";
 import type { ClusterEventsFeature } from "../cluster-events/feature.ts";
 import type { CommandsFeature } from "../commands/feature.ts";
 import type { ControllersFeature } from "../controllers/feature.ts";
@@ -13,6 +14,7 @@ import type { StatusFeature } from "../status/feature.ts";
 
 export interface Uses {
   databaseUrl: string;
+  backupCopies: BackupCopiesFeature;
   secrets: SecretsFeature;
   nodes: NodesFeature;
   controllers: ControllersFeature;

@@ -27,11 +27,11 @@ it("gets a request at once and every minute, counts as no contact for incidents,
     (await story.rig.query<Outputs["doctor"]["report"]>("doctor.report", { fresh: true })).data.risks.map(
       ({ code }) => code,
     );
-  expect(await risks()).toContain("single-controller");
+  expect(await risks()).toContain("no-dead-mans-switch");
 
   expect((await story.rig.mutate("alerts.setContact", contact)).status).toBe(200);
   await eventually(() => expect(requests).toHaveLength(1));
-  expect(await risks()).not.toContain("single-controller");
+  expect(await risks()).not.toContain("no-dead-mans-switch");
   expect(await risks()).toContain("no-alert-contact");
   advanceMonotonicClock(60_000);
   await eventually(() => expect(requests).toHaveLength(2));
@@ -40,7 +40,7 @@ it("gets a request at once and every minute, counts as no contact for incidents,
   advanceMonotonicClock(60_000);
   const contacts = async () => (await story.rig.query<Outputs["alerts"]["contacts"]>("alerts.contacts")).data;
   await eventually(async () => expect((await contacts())[0]?.failing?.why).toContain("404"));
-  expect(await risks()).toContain("single-controller");
+  expect(await risks()).toContain("no-dead-mans-switch");
   // Problems come from the snapshot, which the next tick renews.
   await eventually(async () => expect(await risks()).toContain("contact-failing"));
   expect(JSON.stringify(await contacts())).not.toContain("invented-key");

@@ -40,6 +40,14 @@ export const controllerCodes = {
       "A witness certificate or the controller's own authority has 180 days left, the controller's certificate 21 days, or a token that is in use 14 days.",
     fix: "Apply the fleet file again, [renew the authority](../guides/controller.md#renew-the-authority), replace the certificate, or create a new token.",
   },
+  "backup-not-copied": {
+    title: "No other machine has a recent backup of the controller",
+    severity: "warn",
+    impact: "None. If the controller's machine is lost, so are the fleet's recent changes, or even its keys.",
+    causes:
+      "For an hour, no node has had a backup of the last 2 days. The nodes are offline, have old agents or lack disk space, or the backup fails.",
+    fix: "Remove the cause that the evidence names. The controller tries again every 10 minutes.",
+  },
   "job-held": {
     title: "A job from a restored backup is waiting for an admin",
     severity: "warn",

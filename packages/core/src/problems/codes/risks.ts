@@ -218,16 +218,33 @@ export const riskCodes = {
     severity: "error",
     impact:
       "None, but if its keys are lost, every node must be enrolled again. It is a warning if an older backup exists.",
-    causes: "`bulkhead server backup` has not run in 7 days.",
-    fix: "Schedule [backups](../guides/backup.md). If you use other tools, accept the risk.",
+    causes:
+      "No other machine has a backup of the last 2 days, and `bulkhead server backup` has not run in 7 days.",
+    fix: "Connect another machine, which then keeps the [backups](../guides/backup.md). If you use other tools, accept the risk.",
     incident: "never",
   },
   "backup-on-controller": {
     title: "The controller's backups are on its own machine",
     severity: "warn",
     impact: "None. If that disk is lost, every node must be enrolled again.",
-    causes: "Only the package's nightly backup has run in the last 7 days.",
-    fix: "[Copy the backups and their passphrase elsewhere](../guides/backup.md), and accept the risk.",
+    causes: "No other machine has a backup of the last 2 days.",
+    fix: "Connect another machine, which then keeps the [backups](../guides/backup.md).",
+    incident: "never",
+  },
+  "passphrase-not-saved": {
+    title: "The passphrase of the controller's backups may exist only on its machine",
+    severity: "error",
+    impact: "None. If that machine is lost, no backup can be opened, and every node must be enrolled again.",
+    causes: "No admin has confirmed their copy of the passphrase.",
+    fix: "[Save the passphrase](../guides/backup.md#save-the-passphrase) with `bulkhead server passphrase`.",
+    incident: "never",
+  },
+  "no-dead-mans-switch": {
+    title: "Nobody would learn that the controller is lost",
+    severity: "error",
+    impact: "None. While the controller is down, nodes still fail over, but nobody is notified.",
+    causes: "No contact point has the kind `deadman`, or its requests fail.",
+    fix: "Add a [dead man's switch](../guides/alerts.md#learn-of-a-failed-controller).",
     incident: "never",
   },
   "database-unverified": {
@@ -241,10 +258,10 @@ export const riskCodes = {
   },
   "single-controller": {
     title: "There is no working standby controller",
-    severity: "note",
-    impact: "None. While the controller is down, nodes still fail over, but nobody is notified.",
-    causes: "Only one controller runs.",
-    fix: "Add a [dead man's switch](../guides/alerts.md#learn-of-a-failed-controller), or a standby controller.",
+    severity: "warn",
+    impact: "None. While the controller is down, nodes still fail over, but nobody can manage them.",
+    causes: "Every standby controller is offline, has other keys, or cannot be reached by the nodes.",
+    fix: "Run `bulkhead controllers`, and repair the [standby controller](../guides/several-controllers.md).",
     incident: "never",
   },
   "not-checked": {

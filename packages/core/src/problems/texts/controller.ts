@@ -71,6 +71,14 @@ export const controllerTexts = {
     message: `The certificate of ${expiry.name} on ${formatList(expiry.nodes)} ${expires(expiry)}.`,
     fix: "Renew it, and reload the server.",
   }),
+  "backup-not-copied": ({ cannotBackUp, obstacles }: { cannotBackUp: boolean; obstacles: string[] }) => ({
+    message: "No other machine has a recent backup of the controller.",
+    // The controller's own error stays in the log, because it can quote data that a viewer may not read.
+    evidence: cannotBackUp ? ["The controller cannot take a backup."] : obstacles,
+    fix: cannotBackUp
+      ? 'Search the controller\'s log for "cannot take a backup", and remove that cause.'
+      : "Connect a node that has a current agent and free disk space. The controller tries again every 10 minutes.",
+  }),
   "job-held": ({ id, title, by, needs }: Record<"id" | "title" | "by", string> & { needs: Permission }) => ({
     message: `The job "${title}" by ${by} is held, because it was restored from a backup.`,
     ...heldFix(id, needs),

@@ -14,7 +14,6 @@ const damaged = "It is damaged or incomplete. Use another copy.";
 /** 2^18 scrypt rounds cost about a second and 256 MB per guess. */
 const workFactor = 18;
 
-/** Only tests lower `factor`. */
 export async function* encrypted(
   plain: AsyncIterable<Uint8Array>,
   passphrase: string,

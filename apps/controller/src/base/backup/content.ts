@@ -28,17 +28,21 @@ export interface EncryptedFile {
   /** Opened in advance, because the file can belong to a different user than the controller's data. */
   descriptor: number;
   passphrase: string;
+  /** For writing. Only a random passphrase may lower it. */
+  workFactor?: number;
+  signal?: AbortSignal;
 }
 
 export async function writeParts(
   head: BackupHeader,
   parts: AsyncIterable<BackupPart>,
-  { descriptor, passphrase }: EncryptedFile,
+  { descriptor, passphrase, workFactor, signal }: EncryptedFile,
 ): Promise<void> {
   async function* lines(): AsyncGenerator<string> {
     let count = 0;
     yield `${JSON.stringify(head)}\n`;
     for await (const part of parts) {
+      signal?.throwIfAborted();
       count += 1;
       yield `${JSON.stringify(part)}\n`;
     }
@@ -47,7 +51,7 @@ export async function writeParts(
   await pipeline(
     Readable.from(lines()),
     createGzip(),
-    (source: AsyncIterable<Uint8Array>) => encrypted(source, passphrase),
+    (source: AsyncIterable<Uint8Array>) => encrypted(source, passphrase, workFactor),
     async (sealed: AsyncIterable<Uint8Array>) => {
       for await (const chunk of sealed) writeFileSync(descriptor, chunk);
     },
