@@ -32,7 +32,7 @@ const integration = [
 const integrationAlone = [
   "{agents,packages}/*/src/**/*.{lab,lab.long}.test.ts",
   "apps/lab/src/lab.long.test.ts",
-  "scripts/{bootstrap,package.long,start}.test.ts",
+  "scripts/{package.long,start}.test.ts",
 ];
 
 /** Each starts many agents with real-time priority, which would starve other tests. So they run last, and two files at a time. */

@@ -26,7 +26,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       # The lab needs root for its namespaces and system packages.
       - run: sudo env "PATH=$PATH" CI=true .ci/run

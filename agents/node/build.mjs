@@ -70,6 +70,7 @@ export async function bundleAgent(outDir) {
     splitting: true,
     format: "esm",
     platform: "node",
+    // An update keeps the node's runtime, and 0.6.0 was installed on this version or newer.
     target: "node22.18",
     outExtension: { ".js": ".mjs" },
     chunkNames: "chunks/[hash]",
@@ -114,13 +115,7 @@ async function main() {
   const archive = join(outDir, "agent.tgz");
   chmodSync(archive, 0o644);
   const sha256 = createHash("sha256").update(readFileSync(archive)).digest("hex");
-  const manifest = {
-    formatVersion: 1,
-    version,
-    sha256,
-    size: statSync(archive).size,
-    nodeMinimum: "22.18.0",
-  };
+  const manifest = { formatVersion: 1, version, sha256, size: statSync(archive).size };
   writeFileSync(join(outDir, "manifest.json"), `${JSON.stringify(manifest, null, 2)}\n`);
 }
 

@@ -27,7 +27,7 @@ export async function bundleProgram({ outdir, place, version, others }) {
     bundle: true,
     format: "esm",
     platform: "node",
-    target: "node22.18",
+    target: "node26",
     outExtension: { ".js": ".mjs" },
     chunkNames: "[hash]",
     banner: { js: requireBanner },

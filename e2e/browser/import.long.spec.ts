@@ -1,5 +1,5 @@
 /** The import from keepalived: pasted and uploaded files become a cluster in the draft, and its plan is accepted. */
-import { generateKeyPairSync } from "node:crypto";
+import { generateKeyPairSync, type KeyObject } from "node:crypto";
 import { expect, type Page, test } from "@playwright/test";
 import { signIn } from "./session.ts";
 
@@ -27,7 +27,7 @@ const call = (procedure: string, json: object) =>
 
 test.beforeAll(async ({ browser }) => {
   page = await signIn(browser, problems);
-  const text = ({ publicKey }: ReturnType<typeof generateKeyPairSync>) =>
+  const text = ({ publicKey }: { publicKey: KeyObject }) =>
     publicKey.export({ type: "spki", format: "der" }).toString("base64");
   for (const [name, address] of Object.entries(machines)) {
     const { token } = (await call("nodes.createToken", { name })).result.data.json;

@@ -1,5 +1,5 @@
 /** A node's page with its logs, and the enroll dialog with a token for several machines. */
-import { generateKeyPairSync } from "node:crypto";
+import { generateKeyPairSync, type KeyObject } from "node:crypto";
 import { expect, type Page, test } from "@playwright/test";
 import { inNode } from "../src/system.ts";
 import { hasLab, signIn } from "./session.ts";
@@ -69,7 +69,7 @@ test("the enroll dialog shows the packages, and the machines as they arrive", as
   );
 
   const token = await dialog.getByLabel("Enrollment token").textContent();
-  const text = ({ publicKey }: ReturnType<typeof generateKeyPairSync>) =>
+  const text = ({ publicKey }: { publicKey: KeyObject }) =>
     publicKey.export({ type: "spki", format: "der" }).toString("base64");
   const enroll = (hostname: string) => {
     const inventory = {

@@ -16,7 +16,7 @@ export async function keepController(
   options: StartOptions,
   instance: Instance,
 ): Promise<never> {
-  for (let { child } = first; ; ) {
+  for (let { child } = first; ;) {
     const message = await child.exitMessage();
     throwIfInterrupted();
     print(

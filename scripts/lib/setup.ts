@@ -7,7 +7,7 @@ import fs from "node:fs";
 import path from "node:path";
 import { promisify } from "node:util";
 import zlib from "node:zlib";
-import { downloadDir, pinnedNode, root, systemProblem } from "../bootstrap.mjs";
+import { pinnedNode, root, systemProblem } from "../bootstrap.mjs";
 import { attempt, run } from "./run.ts";
 import { type OnStart, SetupLock } from "./setup-lock.ts";
 import { step, UserError } from "./steps.ts";
@@ -33,9 +33,6 @@ export async function setUpPackages(): Promise<void> {
     await step("Install npm packages", () => installPackages(onStart));
     writeStamp("packages", lock);
   });
-  // A command that runs on the downloaded Node may start it again, so the next command removes it.
-  if (fs.existsSync(downloadDir) && !process.execPath.startsWith(downloadDir) && pinnedNode() !== null)
-    fs.rmSync(downloadDir, { recursive: true, force: true });
 }
 
 /** Builds the Prisma client, the agent bundle, the API description and the CLI. */
@@ -164,7 +161,6 @@ export function checkSpace(directory: string, bytesMin = freeBytesMin): void {
   );
 }
 
-/** npm runs on the current Node: under an older one it would skip optional packages that the console's build needs. */
 async function installPackages(onStart: OnStart): Promise<void> {
   // No package needs its install script: the build steps do that work.
   const args = [
@@ -178,15 +174,8 @@ async function installPackages(onStart: OnStart): Promise<void> {
   ];
   const fix =
     "Check the network and the npm registry, then run the command again; nothing is half-installed.";
-  const env = {
-    PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD: "1",
-    NODE_ENV: "development",
-    PATH: pathWith(process.execPath),
-  };
-  const options = { cwd: root, env, fix, onStart };
-  const script = process.env.npm_execpath;
-  if (script?.endsWith(".js")) await run(process.execPath, [script, ...args], options);
-  else await run("npm", args, options);
+  const env = { PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD: "1", NODE_ENV: "development" };
+  await run("npm", args, { cwd: root, env, fix, onStart });
 }
 
 /** A PATH in which `node` is the given one. */

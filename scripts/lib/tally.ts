@@ -2,7 +2,7 @@
 import fs from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 import type { JSONReport, JSONReportSuite } from "@playwright/test/reporter";
-import type { JsonAssertionResult } from "vitest/reporters";
+import type { JsonAssertionResult } from "vitest/node";
 import type { VitestReport } from "./test-run/json-reporter.ts";
 
 const playwrightStatus = { expected: "passed", flaky: "passed", skipped: "skipped", unexpected: "failed" };

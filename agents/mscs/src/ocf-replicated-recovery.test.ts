@@ -130,7 +130,7 @@ describe.skipIf(!canRunNodes)("the recovery of replicated PostgreSQL", { timeout
     await edit("1i local all postgres reject");
     await afterChecks(() => primary.attribute("risk")).toContain("cannot be checked");
     const before = proof();
-    for (const end = Date.now() + 7_000; Date.now() < end; )
+    for (const end = Date.now() + 7_000; Date.now() < end;)
       expect((await primary.call("monitor")).code).toBe(promoted);
     expect(proof()).toBe(before);
     await edit("1d");

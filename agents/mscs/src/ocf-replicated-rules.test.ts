@@ -14,7 +14,7 @@ import {
   rulesAsShell,
   steps,
 } from "@bulkhead/core/mscs/replication";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 
 const directory = join(import.meta.dirname, "../ocf/replicated");
@@ -42,18 +42,19 @@ it("has a sentence for every advice", () => {
 
 it.each(Object.keys(rules).filter((name) => !conclusions.includes(name)) as Call[])(
   "decides as core does in %s",
-  (call) => {
+  async (call) => {
     const anyValue = (name: string) => [
       ...new Set(conditions.flatMap(({ fact, values }) => (fact === name ? values : []))),
     ];
-    const samples = rules[call].flatMap((rule) => {
+    const ofRules = rules[call].map((rule) => {
       const valuesOf = (name: string) =>
         observed(rule).find(({ fact }) => fact === name)?.values ?? [...anyValue(name), "other"];
       return fc.sample(
         fc.record(Object.fromEntries(facts.map((name) => [name, fc.constantFrom(...valuesOf(name))]))),
-        50,
+        { numRuns: 50 },
       );
     });
+    const samples = (await Promise.all(ofRules)).flat();
     const lines = samples.map(
       (sample) =>
         `${facts.map((name) => `${factVariable(name)}=${sample[name]}`).join(" ")}; decide ${call}; echo $decision`,

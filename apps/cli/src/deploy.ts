@@ -128,7 +128,7 @@ export async function waitForDeployment(api: Api, deployment: DeploymentView): P
 async function pollDeployment(api: Api, deployment: DeploymentView): Promise<DeploymentView> {
   let view = deployment;
   let shown: string | undefined;
-  for (let lastResponseAt = Date.now(); view.state === "running"; ) {
+  for (let lastResponseAt = Date.now(); view.state === "running";) {
     const progress = progressText(view);
     if (progress !== undefined && progress !== shown) writeLine(progress, "stderr");
     shown = progress;

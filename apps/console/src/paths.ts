@@ -37,14 +37,7 @@ export const releasePath = (cluster: string): string => `${wlbsPath(cluster)}&re
 export const wlbsPath = (cluster: string) => `/services/wlbs?cluster=${encodeURIComponent(cluster)}`;
 /** The tabs of a WLBS cluster's page. The first is the default. */
 export type WlbsView =
-  | "hosts"
-  | "rules"
-  | "workers"
-  | "heartbeats"
-  | "history"
-  | "ask"
-  | "counters"
-  | "setup";
+  "hosts" | "rules" | "workers" | "heartbeats" | "history" | "ask" | "counters" | "setup";
 /** A tab of a WLBS cluster's page. `rule` selects a port rule in it. */
 export const wlbsViewPath = (cluster: string, view: WlbsView, rule: string | null = null) =>
   `${wlbsPath(cluster)}${view === "hosts" ? "" : `&view=${view}`}${rule === null ? "" : `&rule=${encodeURIComponent(rule)}`}`;

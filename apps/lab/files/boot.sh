@@ -78,8 +78,17 @@ done
 mkdir run/lab
 mount --bind "$SHARE" run/lab || fail "cannot mount /run/lab"
 mkdir -p run/lab/src/apps/lab run/lab/src/node_modules
-: >> run/lab/node
-mount --bind "$NODE_BINARY" run/lab/node || fail "cannot mount the runtime"
+runtime=run/lab/node
+if [ -n "$SYSTEM" ]; then
+  # A bare system must stay without libatomic until Bulkhead installs it, so the lab's runtime gets its own copy.
+  runtime=run/lab/runtime/node
+  mkdir -p run/lab/runtime
+  ldd "$NODE_BINARY" | awk '/libatomic/ { print $3 }' | xargs -r cp -t run/lab/runtime
+  printf '#!/bin/sh\nLD_LIBRARY_PATH=/run/lab/runtime exec /run/lab/runtime/node "$@"\n' > run/lab/node
+  chmod 755 run/lab/node
+fi
+: >> $runtime
+mount --bind "$NODE_BINARY" $runtime || fail "cannot mount the runtime"
 mount --bind "$CHECKOUT/apps/lab" run/lab/src/apps/lab || fail "cannot mount the lab's programs"
 [ ! -d "$CHECKOUT/node_modules" ] || mount --bind "$CHECKOUT/node_modules" run/lab/src/node_modules || fail "cannot mount node_modules"
 [ ! -e /proc/net/if_inet6 ] || echo 'listen [::]:80 default_server ipv6only=on backlog=4096;' > run/lab/listen6.conf

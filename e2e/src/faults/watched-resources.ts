@@ -7,11 +7,7 @@ export const addresses = { "address sql": "10.77.0.50", "address queue": "10.77.
 
 /** `primary` is a PostgreSQL server that accepts writes. */
 export type WatchedResource =
-  | keyof typeof mounts
-  | keyof typeof addresses
-  | "postgres"
-  | "primary"
-  | "mosquitto";
+  keyof typeof mounts | keyof typeof addresses | "postgres" | "primary" | "mosquitto";
 
 export const watchedNames: readonly WatchedResource[] = [
   "disk sql",

@@ -17,7 +17,7 @@ const cacheDir = join(process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache")
 
 /** The dependencies of the controller's package. */
 const installPackageDependencies =
-  "apt-get install --no-install-recommends adduser postgresql postgresql-client";
+  "apt-get install --no-install-recommends adduser libatomic1 postgresql postgresql-client";
 
 /** The test machines fail at once when they look for a mirror. */
 const withoutMirror = `echo 'Acquire { Retries 0; http::Proxy "http://127.0.0.1:9"; https::Proxy "http://127.0.0.1:9"; };' >"$1/etc/apt/apt.conf.d/zz-offline"`;

@@ -7,7 +7,7 @@ import { checkout } from "./manual.ts";
 const isNewest = String(spawnSync("crm_simulate", ["--version"]).stdout).startsWith("Pacemaker 3");
 const { packages } = distributionOf(`ID=debian\nVERSION_ID=${isNewest ? 12 : 13}`);
 const root = await buildSystem(isNewest ? "bookworm" : "trixie", [
-  `--include=${packages.pair} ${packages.fencing} ${packages.witness}`,
+  `--include=libatomic1 ${packages.pair} ${packages.fencing} ${packages.witness}`,
 ]);
 
 const enter = `

@@ -1,10 +1,10 @@
 /**
  * Extracts a released version from the git history into a separate directory, including its controller, command line, install script and
- * agent. It uses this checkout's npm packages.
+ * agent.
  */
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
-import { extractSource } from "@bulkhead/testkit/release-source";
+import { extractSource, releasedNode } from "@bulkhead/testkit/release-source";
 import { data, runProgram, url } from "../system.ts";
 import { Background } from "./background.ts";
 import { checkout } from "./manual.ts";
@@ -26,7 +26,7 @@ export async function extractRelease(commit: string, directory: string): Promise
   await extractSource(commit, directory);
   markAgent(commit, directory);
   for (const build of ["packages/db/generate.mjs", "agents/node/build.mjs"])
-    await expectSuccess(runProgram(process.execPath, [join(directory, build)]));
+    await expectSuccess(runProgram(releasedNode(directory), [join(directory, build)]));
 }
 
 /** Just after a release, the checkout builds the same agent. This comment gives an upgrade something to replace. */
@@ -39,11 +39,11 @@ export async function startRelease(): Promise<Background> {
   await extractRelease(release, releaseDirectory);
   const settings = ["--data", data, "--port", new URL(url).port, "--public-url", publicUrl, "--lifeline"];
   const main = join(releaseDirectory, "apps/controller/src/main.ts");
-  return new Background(process.execPath, [main, ...settings], releaseDirectory);
+  return new Background(releasedNode(releaseDirectory), [main, ...settings], releaseDirectory);
 }
 
 /** Runs the released command line, and returns its output. */
 export function releasedCli(...args: string[]): Promise<string> {
   const program = join(releaseDirectory, "apps/cli/bin/bulkhead.mjs");
-  return expectSuccess(runProgram(process.execPath, [program, "--data", data, ...args]));
+  return expectSuccess(runProgram(releasedNode(releaseDirectory), [program, "--data", data, ...args]));
 }

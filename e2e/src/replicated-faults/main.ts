@@ -127,7 +127,7 @@ async function main(): Promise<number> {
   const random = randomFrom(Number(values.seed));
   await prepareLab();
   const results: RunResult[] = [];
-  for (let left = Number(values.count); left > 0; ) {
+  for (let left = Number(values.count); left > 0;) {
     const result = await runScenario(drawScenario(random, selected, results.length), values.fencing);
     const count = eventsOf(result).length;
     if (count === 0) throw new Error("The lab could not inject a fault into a healthy pair.");

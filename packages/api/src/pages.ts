@@ -21,7 +21,7 @@ export async function readInBatches<Row>(
   read: (limit: number, last: Row | undefined) => Promise<Row[]>,
 ): Promise<Row[]> {
   const page: Row[] = [];
-  for (let size = 0; page.length < limit && size < sizeMax; ) {
+  for (let size = 0; page.length < limit && size < sizeMax;) {
     const rows = await read(Math.min(perQuery, limit - page.length), page.at(-1));
     page.push(...rows);
     if (rows.length < perQuery) break;

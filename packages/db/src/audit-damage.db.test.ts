@@ -1,7 +1,7 @@
 /** Any tampering by the database owner is detected and located, either by the chain or by checkpoints. */
 import { text } from "node:stream/consumers";
 import { CheckpointVerifier, verifyExport } from "@bulkhead/core/audit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it, onTestFinished } from "vitest";
 import { sha256 } from "./index.ts";
 import { startTestServer } from "./testing/database.ts";
@@ -35,7 +35,7 @@ it(`finds ${numRuns} edits, deletions, insertions and cuts`, { timeout: 300_000 
   );
   const moveHead = `update "AuditHead" set ("seq", "hash") = (select "seq", "hash" from "AuditEvent" union select 0, repeat('0', 64) order by 1 desc limit 1)`;
 
-  const property = fc.asyncProperty(fc.noBias(damage), async ({ kind, seq, isCovered, at, format }) => {
+  const property = fc.property(fc.noBias(damage), async ({ kind, seq, isCovered, at, format }) => {
     await owner.query(`delete from "AuditEvent"; insert into "AuditEvent" table "Saved"; ${moveHead}`);
     const cut = `delete from "AuditEvent" where "seq" >= ${seq}`;
     if (!isCovered) {

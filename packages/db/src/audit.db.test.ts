@@ -7,7 +7,7 @@ import {
   serializeEvent,
   verifyExport,
 } from "@bulkhead/core/audit";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type pg from "pg";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { sha256 } from "./index.ts";
@@ -329,7 +329,7 @@ describe("a superuser", () => {
       at: fc.nat(),
       text: fc.constantFrom("", "x", "7", '"', "é"),
     });
-    const property = fc.asyncProperty(change, async ({ seq, column, at, text }) => {
+    const property = fc.property(change, async ({ seq, column, at, text }) => {
       const { rowCount } = await admin.query(
         `update "AuditEvent" set "${column}" = overlay("${column}" placing $2 from $3 % length("${column}") + 1 for 1)
          where "seq" = $1 and "${column}" <> overlay("${column}" placing $2 from $3 % length("${column}") + 1 for 1)`,

@@ -47,7 +47,7 @@ async function* allRows(client: pg.Client): AsyncGenerator<CopiedRows> {
       await client.query(
         `declare copy no scroll cursor for select row_to_json(t)::text as row from ${name} t`,
       );
-      for (let atOnce = 5; ; ) {
+      for (let atOnce = 5; ;) {
         const { rows } = await client.query<{ row: string }>(`fetch ${atOnce} from copy`);
         if (rows.length === 0) break;
         const text = `[${rows.map(({ row }) => row).join(",")}]`;

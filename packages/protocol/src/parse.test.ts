@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { canonicalJson } from "@bulkhead/core/fleet";
 import type { Probe } from "@bulkhead/core/probes";
 import { samplePolicy, sampleRule } from "@bulkhead/core/wlbs/testing/sample";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { frameBytesMax } from "./limits.ts";
 import { order } from "./link.ts";
@@ -133,7 +133,7 @@ describe("rejects", () => {
   });
 });
 
-it("never throws on any input", () => {
+it("never throws on any input", async () => {
   const parsers = [
     parseToAgent,
     parseToController,
@@ -151,7 +151,7 @@ it("never throws on any input", () => {
     fc.constantFrom(...seeds),
     fc.array(fc.tuple(fc.nat(), fc.nat(4), fc.string({ maxLength: 6 })), { maxLength: 4 }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(mutation, ([seed, cuts]) => {
       const text = cuts.reduce((present, [at, length, insert]) => {
         const place = at % (present.length + 1);
@@ -161,7 +161,7 @@ it("never throws on any input", () => {
     }),
     { numRuns: 1500 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.json(), (text) => {
       for (const parse of parsers) expect(typeof parse(text).ok).toBe("boolean");
     }),

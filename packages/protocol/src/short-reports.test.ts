@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { ReportShortener, readShortReport } from "./short-reports.ts";
 
@@ -19,11 +19,11 @@ it("sends only the numbers that differ from the last full report, and any other 
   expect(isWhole(frame(6, { open: null }, 2))).toBe(true);
 });
 
-it("lets the controller reconstruct every report exactly", () => {
+it("lets the controller reconstruct every report exactly", async () => {
   const text = fc.string({ unit: fc.constantFrom("a", "0", "7", ".", "$", "é"), maxLength: 2 });
   const rest = fc.record({ text, list: fc.array(fc.oneof(fc.nat(), fc.double()), { maxLength: 1 }) });
   let shortened = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(rest, { minLength: 50 }), (rests) => {
       const agent = new ReportShortener();
       let whole = "";

@@ -2,7 +2,7 @@
 import { canonicalJson } from "@bulkhead/core/fleet";
 import type { PortRule, WlbsPolicy } from "@bulkhead/core/wlbs";
 import { samplePolicy, sampleRule } from "@bulkhead/core/wlbs/testing/sample";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { parseBundlePayload } from "./parse.ts";
 import { samplePayload } from "./testing/samples.ts";
@@ -71,8 +71,8 @@ function sampled<T extends object>(value: T): { [K in keyof T]: fc.Arbitrary<T[K
   };
 }
 
-it("round-trips any valid policy through a bundle", () => {
-  fc.assert(
+it("round-trips any valid policy through a bundle", async () => {
+  await fc.assert(
     fc.property(policy, (wlbs) => {
       const payload = samplePayload({ service: "wlbs", wlbs, wall: { vips: [], mscsAddresses: [] } });
       expect(parseBundlePayload(canonicalJson(payload))).toEqual({ ok: true, value: payload });

@@ -21,7 +21,7 @@ export function readLimitedBytes(file: string | number, name: string): Buffer {
   const descriptor = typeof file === "number" ? file : openSync(file, "r");
   try {
     const bytes = Buffer.alloc(inputBytesMax + 1);
-    for (let length = 0; length < bytes.length; ) {
+    for (let length = 0; length < bytes.length;) {
       const read = readSync(descriptor, bytes, length, bytes.length - length, null);
       if (read === 0) return bytes.subarray(0, length);
       length += read;

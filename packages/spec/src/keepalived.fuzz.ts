@@ -1,6 +1,6 @@
 /** Damaged keepalived files: the import reports every line, never shows a password, and writes a file that the parser understands. */
 import { ImportError } from "@bulkhead/core/keepalived";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { parseFleet } from "./index.ts";
 import { fixtures, machines, run, unreported } from "./testing/keepalived.ts";
@@ -45,8 +45,8 @@ const damaged = fc
     return lines.join("\n");
   });
 
-it("holds for files with lines removed, added and mistyped", { timeout: 300_000 }, () => {
-  fc.assert(
+it("holds for files with lines removed, added and mistyped", { timeout: 300_000 }, async () => {
+  await fc.assert(
     fc.property(damaged, fc.boolean(), (text, hasController) => {
       try {
         const result = run(text, { machines: hasController ? machines : null });

@@ -10,7 +10,7 @@ import {
 } from "@bulkhead/core/fleet";
 import { groupFields, type MscsResource, type ResourceType, resourceTypes } from "@bulkhead/core/mscs";
 import type { MscsIntent } from "@bulkhead/core/plan";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { formatFleet, parseFleet } from "./index.ts";
 
@@ -158,8 +158,8 @@ const pair: fc.Arbitrary<MscsIntent> = fc.record({
   groups: fc.dictionary(word, group, { maxKeys: 3 }),
 });
 
-it("parses its own output", () => {
-  fc.assert(
+it("parses its own output", async () => {
+  await fc.assert(
     fc.property(pair, (data) => {
       const intent = { wlbs: {}, mscs: { data } };
       const text = formatFleet(intent);

@@ -3,7 +3,7 @@
 import { compileCib } from "@bulkhead/core/mscs";
 import { type Intent, type Plan, planFleet } from "@bulkhead/core/plan";
 import { awkwardNames, type FleetNames, fleetFileWith } from "@bulkhead/core/plan/testing/names";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { formatFleet, parseFleet, replaceClusters } from "./index.ts";
 
@@ -23,7 +23,7 @@ function intentOf(text: string): Intent {
   return parsed.intent;
 }
 
-it("writes and merges files with any names", () => {
+it("writes and merges files with any names", async () => {
   const property = fc.property(names, (fleet) => {
     const text = fleetFileWith(fleet);
     const intent = intentOf(text);
@@ -35,7 +35,7 @@ it("writes and merges files with any names", () => {
     );
     expect("text" in merged && JSON.stringify(intentOf(merged.text))).toBe(JSON.stringify(intent));
   });
-  fc.assert(property, runs);
+  await fc.assert(property, runs);
 });
 
 /** Deploys the fleets one after another, with `suffix` on every name. Returns what doesn't depend on the order of names. */
@@ -76,12 +76,12 @@ function outcomes(fleets: readonly FleetNames[], suffix: string) {
   });
 }
 
-it("plans new, renamed and removed objects with any names", () => {
+it("plans new, renamed and removed objects with any names", async () => {
   const property = fc.property(names, names, (fleet, other) => {
     const fleets = [fleet, { ...fleet, parts: other.parts }, { ...fleet, clusters: other.clusters }, other];
     const found = outcomes(fleets, "");
     expect(found[0]?.errors).toEqual([]);
     expect(found).toEqual(outcomes(fleets, "x"));
   });
-  fc.assert(property, { ...runs, endOnFailure: true });
+  await fc.assert(property, { ...runs, endOnFailure: true });
 });

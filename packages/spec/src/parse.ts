@@ -18,8 +18,7 @@ import { type Issue, innermostIssues } from "./unions.ts";
 
 /** `warnings` covers input that leaves no trace in the intent. It is absent if there are none. */
 export type ParseResult =
-  | { ok: true; intent: Intent; warnings?: Refusal[] }
-  | { ok: false; problems: PublishedProblem[] };
+  { ok: true; intent: Intent; warnings?: Refusal[] } | { ok: false; problems: PublishedProblem[] };
 
 /** Coercing one value can expose errors below it: in a section, then its cluster, a field, and its value. */
 const roundsMax = 8;

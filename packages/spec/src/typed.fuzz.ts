@@ -1,6 +1,6 @@
 /** Property tests for typed input: unquoted strings are preserved, and typos produce readable errors instead of exceptions. */
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseFleet } from "./index.ts";
 
@@ -17,8 +17,8 @@ const bare = fc.oneof(
   fc.stringMatching(/^[A-Za-z0-9][A-Za-z0-9 ._/+=-]{0,20}[A-Za-z0-9]$/),
 );
 
-test("preserves an unquoted string exactly as typed", () => {
-  fc.assert(
+test("preserves an unquoted string exactly as typed", async () => {
+  await fc.assert(
     fc.property(bare, (typed) => {
       const parsed = parseFleet(sample.replace("{ ip: 10.77.9.1 }", `{ ip: 10.77.9.1, plug: ${typed} }`));
       if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
@@ -37,8 +37,8 @@ const typo = fc.record({
   ),
 });
 
-test("a file with typos either parses or is rejected with a position and a fix", () => {
-  fc.assert(
+test("a file with typos either parses or is rejected with a position and a fix", async () => {
+  await fc.assert(
     fc.property(fc.array(typo, { minLength: 1, maxLength: 4 }), (typos) => {
       const text = typos.reduce(
         (sum, { at, deleted, typed }) => sum.slice(0, at) + typed + sum.slice(at + deleted),

@@ -2,7 +2,7 @@
 import type { RuleIntent, WlbsIntent } from "@bulkhead/core/plan";
 import type { Probe } from "@bulkhead/core/probes";
 import { heartbeatPresets } from "@bulkhead/core/wlbs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { formatFleet, parseFleet } from "./index.ts";
 
@@ -79,8 +79,8 @@ const cluster: fc.Arbitrary<WlbsIntent> = fc.record({
   rules: fc.dictionary(word, rule, { maxKeys: 6 }),
 });
 
-it("parses its own output", () => {
-  fc.assert(
+it("parses its own output", async () => {
+  await fc.assert(
     fc.property(cluster, (web) => {
       const intent = { wlbs: { web }, mscs: {} };
       const text = formatFleet(intent);

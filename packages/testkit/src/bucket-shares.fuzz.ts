@@ -3,7 +3,7 @@
  * possible move, and the result is deterministic. Verified with the checkers' independent arithmetic.
  */
 import { assignBuckets } from "@bulkhead/core/wlbs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { fewestMoves, whyNotExact } from "./checks/shares.ts";
 import { countsOf, movesBetween } from "./checks/table-text.ts";
@@ -39,8 +39,8 @@ function tableAfter(steps: readonly { hostId: number; weight: number }[][]): Uin
 
 const runs = { numRuns: 200 };
 
-test("assigns exact shares by weight from any previous table", () => {
-  fc.assert(
+test("assigns exact shares by weight from any previous table", async () => {
+  await fc.assert(
     fc.property(anyTable, shares, (before, due) => {
       const counts = countsOf(assignBuckets(before, due));
       const takers = due.filter(({ weight }) => weight > 0);
@@ -51,8 +51,8 @@ test("assigns exact shares by weight from any previous table", () => {
   );
 });
 
-test("moves the minimum number of buckets", () => {
-  fc.assert(
+test("moves the minimum number of buckets", async () => {
+  await fc.assert(
     fc.property(anyTable, shares, (before, due) => {
       fc.pre(due.some(({ weight }) => weight > 0));
       const after = assignBuckets(before, due);
@@ -62,8 +62,8 @@ test("moves the minimum number of buckets", () => {
   );
 });
 
-test("moves nothing if hosts and weights are unchanged", () => {
-  fc.assert(
+test("moves nothing if hosts and weights are unchanged", async () => {
+  await fc.assert(
     fc.property(history, (steps) => {
       const before = tableAfter(steps);
       expect(movesBetween(before, assignBuckets(before, steps.at(-1) ?? []))).toBe(0);
@@ -72,8 +72,8 @@ test("moves nothing if hosts and weights are unchanged", () => {
   );
 });
 
-test("does not depend on the order of the hosts", () => {
-  fc.assert(
+test("does not depend on the order of the hosts", async () => {
+  await fc.assert(
     fc.property(anyTable, shares, fc.integer(), (before, due, turn) => {
       const at = Math.abs(turn) % due.length;
       const turned = [...due.slice(at), ...due.slice(0, at)].toReversed();
@@ -92,8 +92,8 @@ test("gives 2 to 32 equal hosts shares that differ by at most one bucket", () =>
   }
 });
 
-test("does not modify the previous table", () => {
-  fc.assert(
+test("does not modify the previous table", async () => {
+  await fc.assert(
     fc.property(anyTable, shares, (before, due) => {
       const copy = Uint8Array.from(before);
       assignBuckets(before, due);

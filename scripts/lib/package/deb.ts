@@ -13,6 +13,7 @@ const scripts = path.join(root, "scripts/lib/package/debian");
 const depends = [
   "adduser",
   "init-system-helpers",
+  "libatomic1",
   "libc6 (>= 2.28)",
   "libstdc++6 (>= 10)",
   "postgresql (>= 15) | postgresql-client (>= 15)",

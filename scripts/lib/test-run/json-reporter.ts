@@ -2,6 +2,7 @@
  * Vitest's JSON report, plus the errors outside of tests, and the values that differ in a failed comparison. Its own omits the
  * errors of a hook in `describe`, and unhandled ones.
  */
+import { readFileSync, writeFileSync } from "node:fs";
 import { stripVTControlCharacters } from "node:util";
 import { JsonReporter, type JsonTestResults, type SerializedError, type TestModule } from "vitest/node";
 
@@ -24,9 +25,7 @@ function changesIn(diff: string): string[] {
 }
 
 export default class JsonReporterWithErrors extends JsonReporter {
-  #errors: VitestReport["errors"] = [];
-
-  override onTestRunEnd(
+  override async onTestRunEnd(
     files: readonly TestModule[],
     unhandled: readonly SerializedError[] = [],
   ): Promise<void> {
@@ -35,15 +34,13 @@ export default class JsonReporterWithErrors extends JsonReporter {
         .flatMap((suite) => suite.errors())
         .map(({ message }) => ({ place: file.moduleId, message })),
     );
-    this.#errors = [...ofFiles, ...unhandled.map(({ message }) => ({ place: "unhandled error", message }))];
+    const errors = [...ofFiles, ...unhandled.map(({ message }) => ({ place: "unhandled error", message }))];
     for (const test of files.flatMap((file) => [...file.children.allTests("failed")]))
       for (const error of test.result().errors ?? [])
         if (typeof error.diff === "string")
           error.stack = [error.message, ...changesIn(error.diff)].join("\n");
-    return super.onTestRunEnd(files);
-  }
-
-  override writeReport(report: string): Promise<void> {
-    return super.writeReport(JSON.stringify({ ...(JSON.parse(report) as object), errors: this.#errors }));
+    await super.onTestRunEnd(files);
+    const { json: path } = this.ctx.config.outputFile as { json: string };
+    writeFileSync(path, JSON.stringify({ ...(JSON.parse(readFileSync(path, "utf8")) as object), errors }));
   }
 }

@@ -65,8 +65,9 @@ async function vitest(run: TestRun, name: string, options: VitestOptions): Promi
   const result = await runLogged(argv, { directory, env, inBackground });
   const hasReport = tally.vitest(
     file,
-    ({ tags, fullName }) =>
-      (tags.includes("long") ? isLong : !onlyTagged) && new RegExp(pattern).test(fullName),
+    ({ tags, ancestorTitles, title }) =>
+      (tags.includes("long") ? isLong : !onlyTagged) &&
+      new RegExp(pattern).test([...ancestorTitles, title].join(" > ")),
   );
   if (!hasReport || (result.code !== 0 && tally.failed.length === failedBefore))
     tally.fail(name, `Vitest exited with ${result.code}: ${result.output.slice(-400)}`);

@@ -85,8 +85,7 @@ export interface UpdateCounterOptions {
 }
 
 type Count =
-  | { state: "counted"; count: number; security: number | null }
-  | { state: "unknown"; reason: string };
+  { state: "counted"; count: number; security: number | null } | { state: "unknown"; reason: string };
 
 /** The reader never waits: it starts a count if the last one is outdated. Only `mayRetry` repeats one that failed. */
 export function updateCounter(options: UpdateCounterOptions): (mayRetry: boolean) => PendingUpdates {

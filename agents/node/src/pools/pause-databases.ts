@@ -53,6 +53,6 @@ export async function explainWait(
 async function awaitLogins(query: ConsoleQuery, name: string): Promise<void> {
   const isLoggingIn = async (): Promise<boolean> =>
     (await query("SHOW POOLS")).some((pool) => pool["database"] === name && pool["sv_login"]);
-  for (const endsAt = performance.now() + 500; performance.now() < endsAt && (await isLoggingIn()); )
+  for (const endsAt = performance.now() + 500; performance.now() < endsAt && (await isLoggingIn());)
     await sleep(5);
 }

@@ -37,6 +37,6 @@ async function start(id: string, path: string): Promise<void> {
     command: ["/usr/bin/env", process.execPath, join(dirname(process.argv[1] ?? ""), "pools.mjs"), path],
   });
   if (code !== 0) throw new Error(`systemd-run failed: ${stderr.trim()}`);
-  for (const endsAt = performance.now() + startMs; !existsSync(path) && performance.now() < endsAt; )
+  for (const endsAt = performance.now() + startMs; !existsSync(path) && performance.now() < endsAt;)
     await sleep(20);
 }

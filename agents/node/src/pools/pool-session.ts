@@ -64,7 +64,7 @@ export class PoolSession {
           !pool["sv_active"] &&
           !pool["sv_idle"],
       );
-    for (let isDue = true; isDue && performance.now() < endsAt; ) {
+    for (let isDue = true; isDue && performance.now() < endsAt;) {
       await sleep(1_000);
       isDue = await this.#ask(isWaiting).catch(() => false);
     }

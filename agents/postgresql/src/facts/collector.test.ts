@@ -238,11 +238,11 @@ archive_mode = on\narchive_command = 'test ! -e ${home}/broken'\n`,
     await sh("touch broken");
     await sql("CREATE ROLE batch; ALTER ROLE batch SET synchronous_commit = false; SELECT pg_switch_wal()");
     await expect
-      .poll(poll, patience)
+      .poll(() => poll(), patience)
       .toMatchObject({ isArchivingFailing: true, commitModes: [{ scope: "role batch", value: "off" }] });
     await sh("rm broken");
     await sql("DROP ROLE batch; SELECT pg_switch_wal()");
-    await expect.poll(poll, patience).toMatchObject({ isArchivingFailing: false, commitModes: [] });
+    await expect.poll(() => poll(), patience).toMatchObject({ isArchivingFailing: false, commitModes: [] });
   });
 
   it("reports a replica's running settings and its slots", async () => {

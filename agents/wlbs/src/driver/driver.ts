@@ -260,7 +260,7 @@ export class WlbsDriver implements Driver {
 
   async #waitUntil(limitMs: number, condition: () => boolean): Promise<void> {
     const { clock } = this.#options;
-    for (const end = clock.monotonicMs() + limitMs; !condition() && clock.monotonicMs() < end; ) {
+    for (const end = clock.monotonicMs() + limitMs; !condition() && clock.monotonicMs() < end;) {
       await sleep(clock, 20);
     }
   }

@@ -5,8 +5,8 @@ import { dirname, join } from "node:path";
 import {
   createStateFile,
   type RunCommand,
-  runCommand,
   readLro,
+  runCommand,
   silentLogger,
   systemClock,
 } from "@bulkhead/runtime";

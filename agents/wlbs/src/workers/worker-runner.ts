@@ -74,7 +74,7 @@ export class WorkerRunner {
     if (!this.#loops) return;
     this.#isLeaving = true;
     const isStopped = (): boolean => [...this.#workers.values()].every((worker) => worker.isStopped);
-    for (const end = clock.monotonicMs() + limitMs; !isStopped() && clock.monotonicMs() < end; )
+    for (const end = clock.monotonicMs() + limitMs; !isStopped() && clock.monotonicMs() < end;)
       await sleep(clock, 50);
     await Promise.all(Object.values(this.#loops).map((loop) => loop.stop()));
     await this.#renew();

@@ -70,7 +70,7 @@ async function followLogs(session: Session, query: LogQuery, first: NodeLogs): P
   let { since } = query;
   /** The lines at exactly `since` that were printed, which the next response repeats. */
   let repeated = 0;
-  for (let { lines } = first; ; ) {
+  for (let { lines } = first; ;) {
     for (const line of lines.slice(repeated))
       writeLine(session.json() ? JSON.stringify(line) : lineText(line));
     since = lines.at(-1)?.at ?? since;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { applyChange, diffJson } from "./change.ts";
 
@@ -19,8 +19,8 @@ it("leaves out what is minor, until it is not", () => {
   expect(diffJson({ age: 1 }, { age: 19 }, isMinor)).toEqual({ age: [19] });
 });
 
-it("leads from any JSON to any other, also after its way over the network", () => {
-  fc.assert(
+it("leads from any JSON to any other, also after its way over the network", async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.jsonValue(), (before, after) => {
       const change = JSON.parse(JSON.stringify(diffJson(before, after)));
       expect(JSON.parse(JSON.stringify(applyChange(before, change)))).toEqual(

@@ -2,12 +2,7 @@
 import type { DeploymentView } from "../context.ts";
 
 export type DeploymentStatus =
-  | DeploymentView["state"]
-  | "queued"
-  | "canceled"
-  | "rolling back"
-  | "rolled back"
-  | "rollback failed";
+  DeploymentView["state"] | "queued" | "canceled" | "rolling back" | "rolled back" | "rollback failed";
 
 /** `state` keeps its four released values, so the finer ones come from other keys. */
 export function deploymentStatus(

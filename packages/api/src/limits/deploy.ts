@@ -123,7 +123,7 @@ export function scopedDeployServices(
       async list({ limit, before }) {
         const own = territory();
         const found: DeploymentView[] = [];
-        for (let last = before; found.length < limit; ) {
+        for (let last = before; found.length < limit;) {
           const views = await all.deployments.list({ limit: 100, before: last });
           found.push(
             ...views.map((view) => ownDeployment(view, own)).filter(({ nodes }) => nodes.length > 0),

@@ -54,7 +54,7 @@ function ownIncidents({ incidents, audit }: Services, clusters: readonly string[
     },
     async list(query) {
       const found: Incident[] = [];
-      for (let { before } = query; found.length < query.limit; ) {
+      for (let { before } = query; found.length < query.limit;) {
         const page = await incidents.list({ ...query, before, limit: pageMax });
         found.push(...page.filter((incident) => isOwnIncident(incident, clusters)));
         if (page.length < pageMax) break;

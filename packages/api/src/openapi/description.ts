@@ -1,7 +1,13 @@
 /** Generates the OpenAPI 3.1 description of the JSON API with oRPC's generator. */
 import { may, roleIds } from "@bulkhead/core/people";
-import { type AnySchema, type OpenAPI, oc, type } from "@orpc/contract";
-import { type JSONSchema, OpenAPIGenerator } from "@orpc/openapi";
+import { type AnySchema, oc, type } from "@orpc/contract";
+import {
+  type JsonSchema as Converted,
+  type OpenAPIDocument,
+  OpenAPIGenerator,
+  type OpenAPIV3_2,
+  openapi,
+} from "@orpc/openapi";
 import { alternatives, type JsonSchema, jsonPrefix, type Operation, operations } from "../json/operations.ts";
 import { readRouterTypes } from "./router-types.ts";
 
@@ -15,7 +21,7 @@ const errors = {
   default: "Another error. After 503, try again later.",
 };
 
-export async function describeApi(version: string): Promise<OpenAPI.Document> {
+export async function describeApi(version: string): Promise<OpenAPIDocument<"3.1.1">> {
   const { procedures, error, components } = readRouterTypes(operations);
   // The generator takes validators, and asks a converter for their JSON Schema.
   const schemas = new Map<AnySchema | undefined, unknown>();
@@ -25,8 +31,8 @@ export async function describeApi(version: string): Promise<OpenAPI.Document> {
     return key;
   };
   const generator = new OpenAPIGenerator({
-    schemaConverters: [
-      { condition: (key) => schemas.has(key), convert: (key) => [true, schemas.get(key) as JSONSchema] },
+    converters: [
+      { condition: (key) => schemas.has(key), convert: (key) => [schemas.get(key) as Converted, false] },
     ],
   });
   const errorRefs = Object.keys(errors).map((status) => [
@@ -34,7 +40,7 @@ export async function describeApi(version: string): Promise<OpenAPI.Document> {
     { $ref: `#/components/responses/Error-${status}` },
   ]);
   const contract = procedures.map(({ operation, comment, result }) => {
-    const route = oc.output(validator(result)).route({
+    const meta = openapi({
       method: methodOf(operation),
       path: operation.path as `/${string}`,
       summary: operation.name,
@@ -54,6 +60,7 @@ export async function describeApi(version: string): Promise<OpenAPI.Document> {
         responses: { ...spec.responses, ...(Object.fromEntries(errorRefs) as object) },
       }),
     });
+    const route = oc.meta(meta).output(validator(result));
     const input = operation.inputSchema();
     const isEmpty = input.properties !== undefined && Object.keys(input.properties).length === 0;
     return [operation.name, isEmpty ? route : route.input(validator(input))] as const;
@@ -62,7 +69,7 @@ export async function describeApi(version: string): Promise<OpenAPI.Document> {
   const responses = Object.entries(errors).map(
     ([status, description]) => [`Error-${status}`, { description, content }] as const,
   );
-  return await generator.generate(Object.fromEntries(contract), {
+  const base = {
     info: {
       title: "Bulkhead",
       version,
@@ -75,8 +82,9 @@ export async function describeApi(version: string): Promise<OpenAPI.Document> {
       securitySchemes: { token: { type: "http", scheme: "bearer", description: "An API token." } },
       responses: Object.fromEntries(responses),
       schemas: components,
-    } as OpenAPI.ComponentsObject,
-  });
+    } as OpenAPIV3_2.ComponentsObject,
+  };
+  return await generator.generate(Object.fromEntries(contract), { version: "3.1.1", base });
 }
 
 /** Client generators disagree on how to put nested input in a URL, so such a query is described with POST. */

@@ -1,6 +1,6 @@
 /** Reads from the source what the running router doesn't have: each procedure's doc comment and the type of its result. */
 import { fileURLToPath } from "node:url";
-import { API, type Symbol as Declaration, SymbolFlags, type Type } from "typescript/unstable/sync";
+import { API, type Symbol as Declaration, SymbolFlags, type Type } from "typescript/sync";
 import type { JsonSchema, Operation } from "../json/operations.ts";
 import { TypeSchemas } from "./type-schemas.ts";
 
@@ -16,7 +16,10 @@ export function readRouterTypes(operations: readonly Operation[]): RouterTypes {
   const config = pathOf("../../tsconfig.json");
   const compiler = new API({ cwd: pathOf("../..") });
   try {
-    const project = found(compiler.updateSnapshot({ openProjects: [config] }).getProject(config), config);
+    const project = found(
+      compiler.createSnapshot({ openProjects: [config] }).getConfiguredProject(config),
+      config,
+    );
     const { checker, program } = project;
     const exportsOf = (file: string): readonly Declaration[] => {
       const module = checker.getSymbolAtLocation(found(program.getSourceFile(pathOf(file)), file));

@@ -6,7 +6,7 @@ import {
   SymbolFlags,
   type Type,
   TypeFlags,
-} from "typescript/unstable/sync";
+} from "typescript/sync";
 import type { JsonSchema } from "../json/operations.ts";
 
 /** superjson preserves these on `/trpc`, but JSON does not. */

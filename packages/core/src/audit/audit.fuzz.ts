@@ -1,6 +1,6 @@
 /** Property tests for the hash chain and the export, with arbitrary events and unusual characters. */
 import { createHash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type AuditEvent,
@@ -48,21 +48,21 @@ function exported(kind: ExportFormat, list: AuditEvent[]): string {
 }
 
 describe("audit, with arbitrary events", () => {
-  it("canonical JSON survives a round trip", () => {
-    fc.assert(
+  it("canonical JSON survives a round trip", async () => {
+    await fc.assert(
       fc.property(
         fc.anything({ withBigInt: true }),
         (value) => auditJson(JSON.parse(auditJson(value))) === auditJson(value),
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(events, (list) =>
         list.every((one) => serializeEvent(parseEvent(serializeEvent(one))) === serializeEvent(one)),
       ),
     );
   });
 
-  it("a row contains the canonical JSON of the record, or of its detail in CSV", () => {
+  it("a row contains the canonical JSON of the record, or of its detail in CSV", async () => {
     const lookalike = { a: 1, detail: ',"detail":', object: { kind: ',"object":{"kind":' } };
     const property = fc.property(events, (list) => {
       const all = list.flatMap((one) => [one, { ...one, action: ',"detail":', detail: lookalike }]);
@@ -71,11 +71,11 @@ describe("audit, with arbitrary events", () => {
         expect(parseCsvRow(recordRow("csv", record))?.[10]).toBe(auditJson(record.detail));
       }
     });
-    fc.assert(property);
+    await fc.assert(property);
   });
 
   it("every export passes verification", async () => {
-    const property = fc.asyncProperty(format, events, async (kind, list) => {
+    const property = fc.property(format, events, async (kind, list) => {
       const verdict = await verifyExport([exported(kind, list)], { sha256 });
       return verdict.ok && verdict.count === list.length;
     });

@@ -1,6 +1,6 @@
 /** The verifier detects any change to an export, and reports the right line. */
 import { hash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import {
   type AuditRecord,
@@ -95,7 +95,7 @@ it("accepts unmodified files", async () => {
 });
 
 it("detects 1,000 edits, insertions, deletions and truncations", async () => {
-  const property = fc.asyncProperty(fc.constantFrom(...files), damage, async (rows, what) => {
+  const property = fc.property(fc.constantFrom(...files), damage, async (rows, what) => {
     const changed = damaged(rows, what);
     fc.pre(changed !== rows.join(""));
     const verdict = await verifyExport([changed], { sha256 });

@@ -13,7 +13,7 @@ export interface Subtree {
 /** The fewest subtrees that cover exactly the events `from` to `to`, in order. */
 export function coveringSubtrees(from: number, to: number): Subtree[] {
   const cover: Subtree[] = [];
-  for (let at = from - 1; at < to; ) {
+  for (let at = from - 1; at < to;) {
     let level = 0;
     // Avoid bitwise operators: sequence numbers can exceed 32 bits.
     while (at % 2 ** (level + 1) === 0 && at + 2 ** (level + 1) <= to) level++;

@@ -4,8 +4,7 @@ export type Tier = "wlbs" | "mscs" | "witness";
 
 /** Ports `first` to `last` of a protocol. IGMP has no ports. */
 export type RequiredPorts =
-  | { protocol: "udp" | "tcp"; first: number; last: number }
-  | { protocol: "igmp"; first: 0; last: 0 };
+  { protocol: "udp" | "tcp"; first: number; last: number } | { protocol: "igmp"; first: 0; last: 0 };
 
 export const requiredPorts: Record<Tier, readonly RequiredPorts[]> = {
   wlbs: [

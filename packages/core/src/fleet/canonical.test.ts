@@ -1,5 +1,5 @@
 /** Signatures, plan hashes and policy digests are computed over canonical JSON, so it must never change by even one byte. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { canonicalJson, isSameJson } from "./index.ts";
 
@@ -21,14 +21,14 @@ describe("canonical JSON", () => {
     );
   });
 
-  it("survives a round trip, and does not depend on key order", () => {
+  it("survives a round trip, and does not depend on key order", async () => {
     const shuffled = (value: unknown): unknown => {
       if (Array.isArray(value)) return value.map(shuffled);
       if (value === null || typeof value !== "object") return value;
       const entries = Object.entries(value).map(([key, item]): [string, unknown] => [key, shuffled(item)]);
       return Object.fromEntries(entries.reverse());
     };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const text = canonicalJson(value);
         expect(canonicalJson(JSON.parse(text))).toBe(text);

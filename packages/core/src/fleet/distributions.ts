@@ -5,14 +5,7 @@
 
 /** Software that a node may be missing. Resource types list their own packages separately. */
 export type Requirement =
-  | "pair"
-  | "witness"
-  | "resourceAgents"
-  | "fenceAgents"
-  | "fencing"
-  | "ethtool"
-  | "nftables"
-  | "postgresql";
+  "pair" | "witness" | "resourceAgents" | "fenceAgents" | "fencing" | "ethtool" | "nftables" | "postgresql";
 
 /** Space-separated package names, by distribution family. */
 export type PackageNames = Readonly<Record<Distribution["family"], string>>;

@@ -1,5 +1,5 @@
 /** Property tests for names: every name that was ever valid still is, and every suggested name is valid. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { findName, type NameKind, nameProblem } from "./index.ts";
 
@@ -14,8 +14,8 @@ const former: [string, NameKind, RegExp][] = [
   ["groups and resources", "object", /^[A-Za-z]([A-Za-z0-9_-]{0,61}[A-Za-z0-9])?$/],
 ];
 
-it.each(former)("accepts every name that was valid before: %s", (_, of, pattern) => {
-  fc.assert(
+it.each(former)("accepts every name that was valid before: %s", async (_, of, pattern) => {
+  await fc.assert(
     fc.property(fc.stringMatching(pattern), (name) => {
       expect(nameProblem(of, name)).toBeNull();
     }),
@@ -29,8 +29,8 @@ const typed = fc.oneof(
   fc.string({ unit: fc.constantFrom("a", "Z", "0", "-", "_", ".", " ", ":"), maxLength: 150 }),
 );
 
-it("suggests only valid names", () => {
-  fc.assert(
+it("suggests only valid names", async () => {
+  await fc.assert(
     fc.property(kind, typed, (of, name) => {
       const fix = nameProblem(of, name)?.fix;
       const [, better] = /^Use (?:a name such as )?(.+)\.$/.exec(fix ?? "Use web.") ?? [];
@@ -40,8 +40,8 @@ it("suggests only valid names", () => {
   );
 });
 
-it("accepts only names that work in commands, and finds them case-insensitively", () => {
-  fc.assert(
+it("accepts only names that work in commands, and finds them case-insensitively", async () => {
+  await fc.assert(
     fc.property(kind, typed, (of, name) => {
       fc.pre(nameProblem(of, name) === null);
       expect(name).toMatch(/^[^:/\s]+$/);

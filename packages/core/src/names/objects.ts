@@ -7,15 +7,7 @@ import type { PortRule } from "../wlbs/types.ts";
 
 /** `host` is a node in a cluster, `pairNode` one in a pair, and `node` a witness or an unassigned node. */
 export type ObjectKind =
-  | "cluster"
-  | "pair"
-  | "host"
-  | "pairNode"
-  | "node"
-  | "rule"
-  | "worker"
-  | "group"
-  | "resource";
+  "cluster" | "pair" | "host" | "pairNode" | "node" | "rule" | "worker" | "group" | "resource";
 
 export const placeKinds = ["cluster", "pair"] as const;
 export const nodeKinds = ["host", "pairNode", "node"] as const;

@@ -1,5 +1,5 @@
 /** A limited role gets a refusal's text only if it may see all that the refusal lists, so the text must name nothing else. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { planFleet } from "./index.ts";
 import { sampleIntent, sampleInventory } from "./testing/sample.ts";
@@ -42,11 +42,11 @@ const edit = fc.oneof(
   ),
 );
 
-it("a refusal names another tenant only if it lists something of that tenant", () => {
+it("a refusal names another tenant only if it lists something of that tenant", async () => {
   const deployed =
     planFleet({ intent: merged(ours), inventory, parent: null }).plan ?? expect.fail("no plan");
   let naming = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(edit, { minLength: 1, maxLength: 3 }), fc.boolean(), (edits, isDeployed) => {
       const text = edits.reduce((file, [from, to]) => file.replaceAll(from, to), JSON.stringify(ours));
       const parent = isDeployed ? { hash: "h", plan: deployed } : null;

@@ -1,5 +1,5 @@
 /** For any two sets of changes to different fields, merging keeps both, and `revertedChanges` lists what would otherwise be lost. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { sampleIntent, sampleRuleIntent } from "./testing/sample.ts";
 import { mergeIntents, revertedChanges } from "./three-way-merge.ts";
@@ -33,8 +33,8 @@ function changed(paths: readonly string[]): Intent {
 
 const paths = Object.keys(changes);
 
-test("keeps both sets of changes", () => {
-  fc.assert(
+test("keeps both sets of changes", async () => {
+  await fc.assert(
     fc.property(fc.subarray(paths), fc.subarray(paths), (theirs, wanted) => {
       const mine = wanted.filter((changedPath) => !theirs.includes(changedPath));
       const versions = { base: sampleIntent(), inForce: changed(theirs), wanted: changed(mine) };

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { initialProbeState, nextProbeState, type ProbeOutcome, type ProbeState } from "./verdict.ts";
 
@@ -39,10 +39,10 @@ test("a check that could not run is reported, and does not change the state", ()
   expect(after(none, good).unasked).toBeNull();
 });
 
-test("for any sequence of results, the state changes only after the configured number in a row", () => {
+test("for any sequence of results, the state changes only after the configured number in a row", async () => {
   const outcomes = fc.array(fc.boolean(), { maxLength: 60 });
   const limit = fc.integer({ min: 1, max: 10 });
-  fc.assert(
+  await fc.assert(
     fc.property(outcomes, limit, limit, (oks, rise, fall) => {
       let state = initialProbeState;
       for (const [index, ok] of oks.entries()) {

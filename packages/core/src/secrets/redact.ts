@@ -53,7 +53,7 @@ export function redact<T>(report: T, redactions: Redactions, author: Author = "b
     if (place.kind === "other" && mayBeName(text) && !isFreeText(text, place)) return text;
     const isOwn = author === "bulkhead" && !isFromOthers(place);
     let result = "";
-    for (let at = 0; at < text.length; ) {
+    for (let at = 0; at < text.length;) {
       const lengths = present.map((value) => {
         const length = matchLength(text, at, value);
         return length > 0 && isOwn && isUsedAsWord(text, at, length) ? 0 : length;

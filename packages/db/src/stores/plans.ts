@@ -98,7 +98,7 @@ export function planReads(client: Client) {
     },
     /** Newest first, starting after the plan `before`. Reads one at a time, because each can have megabytes. */
     async *list(before: string | null) {
-      for (let last = before; ; ) {
+      for (let last = before; ;) {
         const cursor = afterRow(last);
         const row = await reads.run(() =>
           client.plan.findFirst({ orderBy: [{ createdAt: "desc" }, { id: "desc" }], ...cursor }),

@@ -70,7 +70,7 @@ function leaseLeftMs(): number {
 
 /** When the kernel's lease expires, or slightly earlier, because each reading is timed from its request. */
 function leaseEnd(): number {
-  for (let endsAt = 0; ; ) {
+  for (let endsAt = 0; ;) {
     const askedAt = performance.now();
     const leftMs = leaseLeftMs();
     if (leftMs === 0) return endsAt;

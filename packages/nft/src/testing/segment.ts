@@ -191,7 +191,7 @@ export async function until(
   holds: () => boolean | Promise<boolean>,
   limitMs = 15_000,
 ): Promise<void> {
-  for (const end = performance.now() + limitMs; ; ) {
+  for (const end = performance.now() + limitMs; ;) {
     if (await holds()) return;
     if (performance.now() > end) throw new Error(`timed out waiting for ${what}`);
     await new Promise((resolve) => setTimeout(resolve, 30));

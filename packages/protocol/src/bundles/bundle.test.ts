@@ -1,6 +1,6 @@
 import { sign } from "node:crypto";
 import { canonicalJson } from "@bulkhead/core/fleet";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { newNonce, signHello, signWelcome, verifyHello, verifyWelcome } from "../challenge.ts";
 import {
@@ -47,9 +47,9 @@ describe("a bundle", () => {
     });
   });
 
-  it("with any single bit flipped is rejected", () => {
+  it("with any single bit flipped is rejected", async () => {
     const bytes = Buffer.from(envelope.payload, "base64");
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(bytes.length * 8 - 1), (bit) => {
         const turned = Buffer.from(bytes);
         turned[bit >> 3] = turned[bit >> 3]! ^ (1 << (bit & 7));
@@ -95,10 +95,10 @@ describe("sealed secrets", () => {
     expect(openSecrets(sealed, node, other)).toMatchObject({ ok: false });
   });
 
-  it("cannot be opened with another key, or if corrupt or truncated", () => {
+  it("cannot be opened with another key, or if corrupt or truncated", async () => {
     expect(openSecrets(sealed, generateKey("x25519"), binding).ok).toBe(false);
     const bytes = Buffer.from(sealed, "base64");
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(bytes.length - 1), fc.integer({ min: 1, max: 255 }), (at, by) => {
         const damaged = Buffer.from(bytes);
         damaged[at] = damaged[at]! ^ by;

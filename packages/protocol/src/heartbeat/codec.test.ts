@@ -11,7 +11,7 @@ import {
   type TablePart,
   type WlbsMessage,
 } from "@bulkhead/core/wlbs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { HEARTBEAT_BYTES_MAX, HeartbeatCodec } from "./codec.ts";
 
@@ -224,8 +224,8 @@ function signed(body: Uint8Array, type: number): Uint8Array {
   return Buffer.concat([all, mac]);
 }
 
-test("random bytes never throw or decode to an invalid host ID, signed or not", () => {
-  fc.assert(
+test("random bytes never throw or decode to an invalid host ID, signed or not", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 1250 }), fc.integer({ min: 0, max: 6 }), (noise, type) => {
       expect(codec(KEY).decode(noise, NOW).ok).toBe(false);
       const verdict = codec(KEY).decode(signed(noise, type), NOW);
@@ -279,9 +279,9 @@ test("repeated and changed heartbeats both round-trip", () => {
   }
 });
 
-test("in any order, no duplicate, outdated number or overtaken heartbeat is accepted", () => {
+test("in any order, no duplicate, outdated number or overtaken heartbeat is accepted", async () => {
   const numbers = fc.array(fc.integer({ min: 1, max: 300 }), { maxLength: 200 });
-  fc.assert(
+  await fc.assert(
     fc.property(numbers, fc.boolean(), fc.boolean(), (seqs, isRising, areBeats) => {
       const receiver = codec(KEY);
       const taken = new Set<number>();

@@ -59,13 +59,7 @@ export interface SimNode {
 }
 
 type Lasting =
-  | "standing"
-  | "sharedWith"
-  | "descendsFromForced"
-  | "hasAllCommits"
-  | "isSetBack"
-  | "server"
-  | "openTerm";
+  "standing" | "sharedWith" | "descendsFromForced" | "hasAllCommits" | "isSetBack" | "server" | "openTerm";
 
 /** Only the data directory and the witness survive. */
 export function poweredOff(disk: Pick<SimNode, Lasting>): SimNode {

@@ -49,8 +49,7 @@ export type Software =
   | { kind: "nothing" };
 
 export type Request =
-  | { event: Event; software: Software }
-  | { vips: string[]; clients: number; isUdp: boolean };
+  { event: Event; software: Software } | { vips: string[]; clients: number; isUdp: boolean };
 
 export interface Observation {
   /** By virtual IP and client: the machine that replied, or "none". */

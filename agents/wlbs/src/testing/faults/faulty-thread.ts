@@ -14,7 +14,7 @@ function skew(ms: number): void {
 
 /** Allocates until the heap limit terminates the thread. */
 function fill(): never {
-  for (const allocations: unknown[] = []; ; )
+  for (const allocations: unknown[] = []; ;)
     allocations.push(Array.from({ length: 10_000 }, (_, index) => ({ index })));
 }
 

@@ -86,7 +86,7 @@ function parseHeader(line: string): Partial<BackupHeader> {
 
 /** Not a file stream: one that fails closes the descriptor in spite of `autoClose: false`, and the owner's close would then fail. */
 async function* chunksOf(descriptor: number): AsyncGenerator<Uint8Array> {
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const { buffer, bytesRead } = await promisify(read)(
       descriptor,
       Buffer.alloc(65_536),

@@ -188,7 +188,7 @@ export class LaneRun {
   async #runWaves(waves: readonly Wave[], behind: ReadonlySet<string>): Promise<Halt | null> {
     const isCautious = !this.#skipsCanary(behind);
     for (const wave of waves)
-      for (let rest = wave.nodes; rest.length > 0; ) {
+      for (let rest = wave.nodes; rest.length > 0;) {
         const isUnsent = rest.every((node) => this.#rows.get(node)?.state === "waiting");
         const canary =
           isCautious && isUnsent && wave.service === "wlbs" ? this.#watch.nextCanary(rest) : null;

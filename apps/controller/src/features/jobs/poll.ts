@@ -60,7 +60,7 @@ interface Loop {
 export async function poll<Result>(check: PollCheck<Result>, loop: Loop): Promise<Result> {
   const { clock, patienceMs } = loop;
   const sender = new Sender(clock);
-  for (let busyAtMs = clock.monotonicMs(); ; ) {
+  for (let busyAtMs = clock.monotonicMs(); ;) {
     const polled = await check(sender);
     if ("result" in polled) return polled.result;
     const { status, isBusy, ifOverdue, pauseMs = 1_000 } = polled;

@@ -80,7 +80,7 @@ export class RunningJob implements Job {
   /** Resolves when the job has finished or the controller stops. Never rejects. */
   async run(isResumed: boolean): Promise<void> {
     const { stop, log } = this.#services;
-    for (let failures = 0; this.row.state === "running" && !stop.aborted; ) {
+    for (let failures = 0; this.row.state === "running" && !stop.aborted;) {
       try {
         const stepCount = this.row.steps.length;
         if (this.isHeld) await this.until(() => !this.isHeld).catch(ignoreCancel);

@@ -45,7 +45,7 @@ async function moveRule(
   // The serving host goes last, so that the clients move only once.
   others.sort((a, b) => (viewOn(a)?.ownedCount ?? 0) - (viewOn(b)?.ownedCount ?? 0));
   for (const node of others) await send(node, "wlbs.drain");
-  for (const end = clock.monotonicMs() + limitMs; !hasMoved() && clock.monotonicMs() < end; ) await pause(50);
+  for (const end = clock.monotonicMs() + limitMs; !hasMoved() && clock.monotonicMs() < end;) await pause(50);
   const warnings = hasMoved() ? [] : [notMoved];
   for (const node of others) {
     const { code } = await send(node, "wlbs.enable");

@@ -97,7 +97,7 @@ async function runtime(
     return refuseRequest(
       reply,
       404,
-      `This controller has no Node.js for ${arch}. Install Node.js 22.18 or newer on the machine, and run the install command again. For example, as root: curl -fsSL https://nodejs.org/dist/${process.version}/node-${process.version}-linux-${arch}.tar.gz | tar -xz -C /usr/local --strip-components=1 --no-same-owner --wildcards '*/bin/node'`,
+      `This controller has no Node.js for ${arch}. Install Node.js 26 or newer on the machine, and run the install command again. For example, as root: curl -fsSL https://nodejs.org/dist/${process.version}/node-${process.version}-linux-${arch}.tar.gz | tar -xz -C /usr/local --strip-components=1 --no-same-owner --wildcards '*/bin/node'`,
     );
   }
   if (wantsDigest) return reply.type("text/plain").send(`${packed.sha256}\n`);

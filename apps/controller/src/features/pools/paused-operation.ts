@@ -127,7 +127,7 @@ export class PausedOperation {
   async #pause(sessions: PoolSessions, opened: PoolAnswer[], demotion?: GroupStop): Promise<Pause> {
     const { clock } = this.#options;
     const endsAt = clock.monotonicMs() + (demotion ? latePatienceMs : this.#operation.patienceMs);
-    for (let pools = opened, hasMetLong = false; ; ) {
+    for (let pools = opened, hasMetLong = false; ;) {
       if (!demotion) this.#hold(pools);
       const answers = await sessions.send("pause", pools);
       const failed = answers.filter(({ report }) => !report);
@@ -193,7 +193,7 @@ export class PausedOperation {
   async #watch(sessions: PoolSessions, pools: readonly PoolAnswer[], endsAt: number): Promise<void> {
     const { clock } = this.#options;
     const isBusy = ({ report }: PoolAnswer): boolean => Boolean(report?.transactions?.length);
-    for (let busy = pools.filter(isBusy); busy.length > 0 && clock.monotonicMs() < endsAt; ) {
+    for (let busy = pools.filter(isBusy); busy.length > 0 && clock.monotonicMs() < endsAt;) {
       await this.#sleep(watchEveryMs);
       this.#hold(pools);
       busy = (await sessions.send("watch", busy)).filter(isBusy);

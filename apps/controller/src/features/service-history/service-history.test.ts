@@ -81,7 +81,7 @@ it("stores connections, share, usage and lag per machine, and marks the deployme
   await untilState("up");
   // Reports must be current in the new minute, so the clock moves by less than it takes them to become stale.
   const last = (values: (number | null)[]) => values.findLast((value) => value !== null);
-  for (const minute = Math.floor(Date.now() / 60_000); Date.now() < (minute + 1) * 60_000; ) {
+  for (const minute = Math.floor(Date.now() / 60_000); Date.now() < (minute + 1) * 60_000;) {
     travel(0.025);
     const at = Date.now();
     reportReplica();

@@ -171,8 +171,7 @@ interface Simple {
 
 type NeverNull = { isRequired: true } | { usual: unknown } | { kind: "parameters" | "nodes" | "names" };
 type FieldValue<F> =
-  | ShapeValue<F>
-  | (F extends NeverNull ? never : F extends { fallback: null } ? null : never);
+  ShapeValue<F> | (F extends NeverNull ? never : F extends { fallback: null } ? null : never);
 
 /** Fields that are absent while they have their default. */
 type Sparse<F> = F extends { isSparse: true } ? F : undefined extends ShapeValue<F> ? F : never;

@@ -1,5 +1,5 @@
 /** Segments that are written here. A test of the agent compares the parser with pg_waldump, on real ones. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { parseSegment, stampAcross } from "./wal-segment.ts";
 
@@ -29,7 +29,7 @@ function write(lengths: number[]): { files: Uint8Array[]; commits: { position: n
     record.setBigInt64(26, BigInt(index * 1_000), true);
     beginPage(0);
     if (index % 2) commits.push({ position: at, at: year2000 + index });
-    for (let done = 0; done < length; ) {
+    for (let done = 0; done < length;) {
       beginPage(length - done);
       const size = Math.min(length - done, pageBytes - (at % pageBytes));
       wal.set(new Uint8Array(record.buffer, done, size), at);
@@ -40,13 +40,13 @@ function write(lengths: number[]): { files: Uint8Array[]; commits: { position: n
   return { files: [wal.subarray(0, bytes), wal.subarray(bytes)], commits };
 }
 
-it("finds every commit, wherever pages and segments cut it", () => {
+it("finds every commit, wherever pages and segments cut it", async () => {
   const payload = bytes - 128 * 24 - 16;
   const rest = fc.array(fc.oneof(fc.integer({ min: 34, max: 80 }), fc.integer({ min: 34, max: 20_000 })), {
     minLength: 12,
     maxLength: 30,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 100 }), rest, (before, lengths) => {
       const { files, commits } = write([payload - before, ...lengths]);
       const [first, second] = files.map(parseSegment);
@@ -56,9 +56,9 @@ it("finds every commit, wherever pages and segments cut it", () => {
   );
 });
 
-it("ends on any content, with records from within the segment or its own error", () => {
+it("ends on any content, with records from within the segment or its own error", async () => {
   const [intact] = write(Array.from({ length: 400 }, (_, index) => 34 + index * 15)).files;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.oneof(fc.nat(200), fc.nat(bytes - 1)), fc.nat(255))), (changes) => {
       const file = intact!.slice();
       for (const [index, value] of changes) file[index] = value;

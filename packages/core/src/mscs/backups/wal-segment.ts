@@ -109,7 +109,7 @@ export function parseSegment(file: Uint8Array): Segment {
     open: null,
     lead: continues(0) ? Uint8Array.from(first.head) : null,
   };
-  for (let at = first.next; at < file.length; ) {
+  for (let at = first.next; at < file.length;) {
     if (at % pageBytes === 0) at += shortPageHeaderBytes;
     const length = view.getUint32(at, true);
     if (length < recordHeaderBytes) break;

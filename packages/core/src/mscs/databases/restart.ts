@@ -28,8 +28,7 @@ export interface RestartProgress {
 
 /** `blocked`: nothing is broken, but the work could not be finished. */
 export type DatabaseOutcome =
-  | { result: "done"; message?: Message }
-  | { result: "blocked" | "harmed"; message: Message };
+  { result: "done"; message?: Message } | { result: "blocked" | "harmed"; message: Message };
 
 /** `error` says why there is no status. */
 export interface ServerAnswer {

@@ -22,8 +22,7 @@ export interface TrialFacts {
 }
 
 export type Trial<Facts = TrialFacts> =
-  | { outcome: "started"; facts: Facts }
-  | { outcome: "rejected" | "untried"; cause: string };
+  { outcome: "started"; facts: Facts } | { outcome: "rejected" | "untried"; cause: string };
 
 const correct = "Correct it in the fleet file.";
 const takes = (shared: number): string => `PostgreSQL would take ${bytes(shared)} of shared memory`;

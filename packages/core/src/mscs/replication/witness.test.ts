@@ -1,5 +1,5 @@
 /** The witness grants each term to one node at most, as the exploration assumes. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { answerTermRequest, parseTermRequest, type TermRecord } from "./witness.ts";
 
@@ -10,8 +10,8 @@ const event = fc.record({
   losesRecord: fc.nat(5).map((value) => value === 0),
 });
 
-it("has one winner per term, whatever is late, repeated or forgotten", () => {
-  fc.assert(
+it("has one winner per term, whatever is late, repeated or forgotten", async () => {
+  await fc.assert(
     fc.property(fc.array(event, { maxLength: 40, size: "max" }), (events) => {
       const [terms, winners] = [["-"], new Map<string, string>()];
       let stored: TermRecord | undefined;

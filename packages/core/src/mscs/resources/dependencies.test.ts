@@ -1,5 +1,5 @@
 /** Start order and its refusals (R26). */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { render } from "../../fleet/index.ts";
 import { dependenciesOf, isSequenceSufficient, orderByDependency } from "./dependencies.ts";
@@ -40,7 +40,7 @@ it("refuses a resource that depends on itself", () => {
   expect(orderByDependency("sql", [resource("a", "a")]).refusals.map(render)[0]?.message).toContain("a -> a");
 });
 
-it("keeps every dependency before its dependent in any acyclic graph", () => {
+it("keeps every dependency before its dependent in any acyclic graph", async () => {
   const graphs = fc
     .integer({ min: 1, max: 12 })
     .chain((size) =>
@@ -55,7 +55,7 @@ it("keeps every dependency before its dependent in any acyclic graph", () => {
           ).reverse(),
         ),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(graphs, (graph) => {
       const { ordered } = orderByDependency("g", graph);
       expect(ordered).toHaveLength(graph.length);

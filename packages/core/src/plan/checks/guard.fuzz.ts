@@ -2,7 +2,7 @@
  * Tests the wall against a naive model: a random fleet gets a plan only if no machine has both services and no MSCS address is
  * a virtual IP. The model uses none of the guard's helpers.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { planFleet } from "../index.ts";
 import { sampleIntent, sampleInventory } from "../testing/sample.ts";
@@ -21,9 +21,9 @@ const change = fc.record({
   sameMachine: fc.option(fc.tuple(name, name)),
 });
 
-it("never produces a plan that violates the wall", () => {
+it("never produces a plan that violates the wall", async () => {
   let planned = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(change, (value) => {
       const intent = sampleIntent();
       const inventory = sampleInventory();
@@ -41,7 +41,7 @@ it("never produces a plan that violates the wall", () => {
   expect(planned).toBeGreaterThan(0);
 });
 
-it("never gives a group a node's own address, but allows one that Pacemaker put there", () => {
+it("never gives a group a node's own address, but allows one that Pacemaker put there", async () => {
   const first = planFleet({ intent: sampleIntent(), inventory: sampleInventory(), parent: null }).plan;
   const parent = { hash: "h", plan: first ?? expect.fail("the sample has a plan") };
   const step = fc.record({
@@ -50,7 +50,7 @@ it("never gives a group a node's own address, but allows one that Pacemaker put 
     on: fc.constantFrom("db-1", "db-2"),
   });
   let planned = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(step, ({ address, floats, on }) => {
       const intent = sampleIntent();
       Object.assign(ipOf(intent), { address: `10.77.0.${address}` });

@@ -2,7 +2,7 @@
  * Tests port rules against a naive model: a random set of rules gets a plan if and only if no packet matches two rules and each
  * rule has a host to serve it. Also checks that every compiled rule lists every host.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { Protocol } from "../../wlbs/index.ts";
 import { planFleet } from "../index.ts";
@@ -55,9 +55,9 @@ function isValid(rules: readonly RuleIntent[]): boolean {
   });
 }
 
-it("accepts exactly the valid rule sets, and lists every host in every rule", () => {
+it("accepts exactly the valid rule sets, and lists every host in every rule", async () => {
   const seen = { planned: 0, refused: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(rule, { maxLength: 4 }), (rules) => {
       const intent = sampleIntent();
       const web = intent.wlbs.web ?? expect.fail("web");

@@ -51,8 +51,7 @@ export function lowDiskText({
 }
 
 export type OldServer =
-  | { unit: string; services: string[] }
-  | { cluster: string; group: string; resource: string };
+  { unit: string; services: string[] } | { cluster: string; group: string; resource: string };
 
 function oldCodeText(
   args: OfNode &

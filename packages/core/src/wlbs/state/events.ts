@@ -32,14 +32,7 @@ export interface RuleTarget {
 
 /** The names of the WMI status codes (see docs/guides/run-a-cluster.md). `bad-params` means no usable policy, or a malformed target. */
 export type WlbsCode =
-  | "ok"
-  | "already"
-  | "drain-stop"
-  | "bad-params"
-  | "not-found"
-  | "stopped"
-  | "draining"
-  | "suspended";
+  "ok" | "already" | "drain-stop" | "bad-params" | "not-found" | "stopped" | "draining" | "suspended";
 
 /** The state that persists across agent restarts: the admin's desired state, and the voters. */
 export interface DesiredState {

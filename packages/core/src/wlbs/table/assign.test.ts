@@ -1,5 +1,5 @@
 /** Tests bucket assignment against a naive model: quotas are exact, and no bucket moves unnecessarily. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { BUCKET_COUNT } from "../types.ts";
 import { assignBuckets, bucketsOf, emptyTable } from "./assign.ts";
@@ -21,8 +21,8 @@ function moved(before: Uint8Array, after: Uint8Array): number {
   return after.filter((owner, bucket) => owner !== before[bucket]).length;
 }
 
-test("quotas are exact shares, off by less than one, and add up", () => {
-  fc.assert(
+test("quotas are exact shares, off by less than one, and add up", async () => {
+  await fc.assert(
     fc.property(shares, fc.integer({ min: 1, max: 5000 }), (hosts, total) => {
       const sum = hosts.reduce((n, host) => n + host.weight, 0);
       const due = quotas(hosts, total);
@@ -35,8 +35,8 @@ test("quotas are exact shares, off by less than one, and add up", () => {
   );
 });
 
-test("every host gets its quota with the fewest possible moves", () => {
-  fc.assert(
+test("every host gets its quota with the fewest possible moves", async () => {
+  await fc.assert(
     fc.property(tables, shares, (before, hosts) => {
       const after = assignBuckets(before, hosts);
       const due = quotas(hosts, BUCKET_COUNT);
@@ -54,8 +54,8 @@ test("every host gets its quota with the fewest possible moves", () => {
   );
 });
 
-test("the order of the hosts does not affect the table", () => {
-  fc.assert(
+test("the order of the hosts does not affect the table", async () => {
+  await fc.assert(
     fc.property(tables, shares, (before, hosts) => {
       expect(assignBuckets(before, [...hosts].reverse())).toEqual(assignBuckets(before, hosts));
     }),

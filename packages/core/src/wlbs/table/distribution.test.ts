@@ -1,5 +1,5 @@
 /** The tables of all rules: shares by mode and state, table sharing between equal rules, and the wire format. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { samplePolicy, sampleRule } from "../testing/sample.ts";
 import { BUCKET_COUNT, type PortRule, type WlbsPolicy } from "../types.ts";
@@ -166,8 +166,8 @@ const rules = fc.array(
   { minLength: 1, maxLength: 32 },
 );
 
-test("pieces in any order reassemble into the same distribution, and a missing piece gives none", () => {
-  fc.assert(
+test("pieces in any order reassemble into the same distribution, and a missing piece gives none", async () => {
+  await fc.assert(
     fc.property(rules, fc.integer(), (rows, seed) => {
       const policy = policyOf(
         ...rows.map(({ mode, list }, i) => named(`r${i}`, { mode, weights: weights(...list) })),

@@ -1,5 +1,5 @@
 /** The text format and digest of bucket tables. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { BUCKET_COUNT } from "../types.ts";
 import { emptyTable } from "./assign.ts";
@@ -16,8 +16,8 @@ const table = fc
     return Uint8Array.from({ length: BUCKET_COUNT }, (_, bucket) => owners[bucket % owners.length] ?? 0);
   });
 
-test("formatting and parsing round-trip", () => {
-  fc.assert(
+test("formatting and parsing round-trip", async () => {
+  await fc.assert(
     fc.property(table, (owners) => {
       expect(parseTable(formatTable(owners))).toEqual(owners);
     }),
@@ -34,8 +34,8 @@ test.each(["", "1x4095", "1x4097", "33x4096", "1x4096,", "1x0,2x4096", "x4096", 
   (text) => expect(parseTable(text)).toBeNull(),
 );
 
-test("moving a single bucket changes the digest", () => {
-  fc.assert(
+test("moving a single bucket changes the digest", async () => {
+  await fc.assert(
     fc.property(table, fc.integer({ min: 0, max: BUCKET_COUNT - 1 }), (owners, bucket) => {
       const other = Uint8Array.from(owners);
       other[bucket] = ((owners[bucket] ?? 0) + 1) % 33;

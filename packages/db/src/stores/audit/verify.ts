@@ -71,7 +71,7 @@ function columnsMatch(row: FullRow, { at, actor, action, object, outcome }: Audi
 
 /** Yields the records in sequence order. */
 async function* pages(pool: pg.Pool, afterSeq: number, lastSeq: number): AsyncGenerator<FullRow[]> {
-  for (let after = String(afterSeq); ; ) {
+  for (let after = String(afterSeq); ;) {
     const found = await pool.query<FullRow>(
       'select * from "AuditEvent" where "seq" > $1 and "seq" <= $2 order by "seq" limit $3',
       [after, lastSeq, rowsPerPage],

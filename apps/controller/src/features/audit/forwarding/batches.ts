@@ -49,7 +49,7 @@ async function readAfter(
   { audit, sender }: Run,
 ): Promise<{ events: EncodedEvent[]; hasMore: boolean }> {
   const events: EncodedEvent[] = [];
-  for (let size = 0; events.length < sender.maxEvents && size < sender.maxBytes; ) {
+  for (let size = 0; events.length < sender.maxEvents && size < sender.maxBytes;) {
     const records = await audit.after(events.at(-1)?.seq ?? seq, pageEvents);
     const page = records.map((record) => ({ seq: record.seq, text: sender.encode(record) }));
     events.push(...page);

@@ -8,8 +8,6 @@ import { resolveNames } from "./resolve-names.ts";
 import { validate } from "./validate.ts";
 import { whatIf } from "./what-if.ts";
 
-export type { MscsServiceOptions } from "./pairs.ts";
-
 export function mscsService(options: MscsServiceOptions): ApiContext["mscs"] {
   const { db } = options;
   const named = <T extends { cluster: string | null }>(input: T) => resolveNames(options.fleetCache, input);
