@@ -1,10 +1,11 @@
 /** Five bare machines become a protected site with the manual's commands. It then survives an admin's daily work. */
-import { trustDatabases } from "../replicated/tls.ts";
+
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { owner, pairView, servedBy, waitForHealthyPair } from "../fleet.ts";
 import { keepJournalsOnFailure } from "../journals.ts";
 import { protectController, startWebhook } from "../manual/site.ts";
+import { trustDatabases } from "../replicated/tls.ts";
 import { inClient, inNode, installed, until, vip } from "../system.ts";
 import type { Background } from "./background.ts";
 import { bareSystem } from "./bare-system.ts";

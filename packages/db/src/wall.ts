@@ -5,7 +5,6 @@
 import {
   canonicalAddress,
   createRefusal,
-  groupBy,
   type ObjectRef,
   type Refusal,
   type RefusalCode,
@@ -90,7 +89,7 @@ function claimsOf(policy: NodePolicy): AddressClaim[] {
 
 /** Explains why the database has rejected these claims. Null if none of them conflict with each other. */
 export function addressConflict(claims: readonly AddressClaim[]): Refusal | null {
-  const byAddress = groupBy(claims, ({ address }) => canonicalAddress(address) ?? address);
+  const byAddress = Map.groupBy(claims, ({ address }) => canonicalAddress(address) ?? address);
   const [held, wanted] = [...byAddress.values()].find((same) => same.length > 1) ?? [];
   if (!held || !wanted) return null;
   const { address } = wanted;

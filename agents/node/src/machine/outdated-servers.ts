@@ -1,5 +1,5 @@
 /** Watches for servers whose program or libraries have been replaced, however that happened. */
-import { errorText, groupBy } from "@bulkhead/core/fleet";
+import { errorText } from "@bulkhead/core/fleet";
 import type { OutdatedServer } from "@bulkhead/core/probes";
 import { type InventoryReport } from "@bulkhead/protocol";
 import {
@@ -43,7 +43,7 @@ export function outdatedServerReader(
     const onScanned = code.beginScan(clock.nowMs());
     const { code: exitCode, stdout, stderr } = await run("sh", ["-c", scan]);
     if (exitCode !== 0) throw new Error(stderr.trim().slice(0, 200) || "it did not finish");
-    const lines = groupBy(stdout.split("\n"), (line) => line.split("/")[2] ?? "");
+    const lines = Map.groupBy(stdout.split("\n"), (line) => line.split("/")[2] ?? "");
     const files = [...lines].flatMap(([pid, own]) => {
       const file = replacedFile("/", own.join("\n"));
       return file === undefined ? [] : [{ pid, file, identity: identityOf(pid) }];

@@ -36,7 +36,8 @@ export function addDatabase(program: Command, session: Session): void {
     .option("--yes", skipQuestion, false)
     .action(async (service: string, { yes }: { yes: boolean }) => {
       const target = targetOf(await findDatabase(session, service));
-      await askUnless(yes, checksumEffect);
+      if (!session.json()) writeLine(checksumEffect);
+      await askUnless(yes);
       await reportJob(session, await session.api().databases.enableChecksums.mutate(target));
     });
   addBackups(verb, session);

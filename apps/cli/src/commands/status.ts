@@ -2,7 +2,7 @@
 
 import type { FleetSnapshot, OutsideAttempt } from "@bulkhead/api";
 import { proofText } from "@bulkhead/core/drills/text";
-import { escapeControls, findName, formatList, groupBy, howToFix } from "@bulkhead/core/fleet";
+import { escapeControls, findName, formatList, howToFix } from "@bulkhead/core/fleet";
 import { ago, duration, plural } from "@bulkhead/core/format";
 import { byRootCause, isAlert } from "@bulkhead/core/problems";
 import {
@@ -86,7 +86,7 @@ function repairTexts(services: readonly Service[]): string[] {
   const roots = services.filter(
     ({ fix, log, rootCause }) => (fix !== null || log) && !services.some(({ id }) => id === rootCause),
   );
-  return [...groupBy(roots, ({ fix, log }) => JSON.stringify([fix, log])).values()].map((same) =>
+  return [...Map.groupBy(roots, ({ fix, log }) => JSON.stringify([fix, log])).values()].map((same) =>
     [
       `${formatList(same.map(({ id }) => id))}:`,
       ...logLines(same[0]),

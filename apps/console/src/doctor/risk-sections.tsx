@@ -6,7 +6,6 @@ import {
   type RiskSeverity,
   riskSeverities,
 } from "@bulkhead/core/doctor/risk";
-import { groupBy } from "@bulkhead/core/fleet";
 import { Section } from "@bulkhead/ui/page.tsx";
 import type { StateRole } from "@bulkhead/ui/state.tsx";
 import { type ReactElement, useState } from "react";
@@ -28,7 +27,7 @@ export function RiskSections({ report }: { report: ReadinessReport }) {
     <>
       {riskSeverities.map((severity) => {
         const { role, ...heading } = sections[severity];
-        const checks = groupBy(
+        const checks = Map.groupBy(
           open.filter((risk) => risk.severity === severity),
           // One unreachable machine skips dozens of checks.
           ({ code }) => (severity === "unchecked" ? "not-checked" : code),

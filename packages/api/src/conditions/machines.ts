@@ -1,5 +1,5 @@
 /** The one state of a machine, as every page and command shows it. It follows from the machine's part in its services. */
-import { formatList, groupBy, withPeriod } from "@bulkhead/core/fleet";
+import { formatList, withPeriod } from "@bulkhead/core/fleet";
 import { count } from "@bulkhead/core/format";
 import { hasReplicaOn } from "@bulkhead/core/mscs/instances";
 import type { ProblemCode } from "@bulkhead/core/problems";
@@ -49,7 +49,7 @@ const partsByNode = new WeakMap<readonly Service[], ReadonlyMap<string, Part[]>>
 function partsOf({ services }: FleetSnapshot, name: string): Part[] {
   const all =
     partsByNode.get(services) ??
-    groupBy(
+    Map.groupBy(
       services.flatMap((service) => service.nodes.map((part) => ({ ...part, service }))),
       ({ node }) => node,
     );
@@ -195,7 +195,7 @@ const pluralWords: Partial<Record<MachineState["state"], string>> = {
 
 /** For example "4 serving, 2 replicas, 1 witness". */
 export function machineCounts(states: readonly MachineState[]): string {
-  return [...groupBy(states, ({ word }) => word.toLowerCase())]
+  return [...Map.groupBy(states, ({ word }) => word.toLowerCase())]
     .map(([word, same]) => {
       const [, second] = same;
       return `${count(same.length)} ${(second && pluralWords[second.state]) ?? word}`;

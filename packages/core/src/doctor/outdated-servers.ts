@@ -1,6 +1,5 @@
 /** The problems of servers that still run a program or library that has been replaced. */
 
-import { groupBy } from "../fleet/index.ts";
 import { groupServers, type MscsPolicy, serverOf } from "../mscs/index.ts";
 import type { NodePolicy } from "../plan/index.ts";
 import { isInUnit, type OutdatedServer, probedPorts, probesOf } from "../probes/index.ts";
@@ -54,20 +53,20 @@ function serves(running: OutdatedServer, rule: PortRule): boolean {
 
 function ofHost({ cluster, rules }: WlbsPolicy, found: readonly OutdatedServer[]): Outdated[] {
   const others = found.filter(({ unit }) => unit !== "bulkhead-agent.service");
-  return [...groupBy(others, ({ unit, program }) => (unit?.endsWith(".service") ? unit : program))].flatMap(
-    ([key, processes]) => {
-      const served = rules.filter(
-        (rule) => rule.mode !== "disabled" && processes.some((running) => serves(running, rule)),
-      );
-      const server = { unit: key, services: served.map(({ name }) => `${cluster}/${name}`) };
-      return served.length === 0 ? [] : [{ key, server, processes }];
-    },
-  );
+  return [
+    ...Map.groupBy(others, ({ unit, program }) => (unit?.endsWith(".service") ? unit : program)),
+  ].flatMap(([key, processes]) => {
+    const served = rules.filter(
+      (rule) => rule.mode !== "disabled" && processes.some((running) => serves(running, rule)),
+    );
+    const server = { unit: key, services: served.map(({ name }) => `${cluster}/${name}`) };
+    return served.length === 0 ? [] : [{ key, server, processes }];
+  });
 }
 
 function ofPair(policy: MscsPolicy, found: readonly OutdatedServer[]): Outdated[] {
   const servers = groupServers(policy);
-  return [...groupBy(found, (running) => serverOf(running, servers))].flatMap(([server, processes]) => {
+  return [...Map.groupBy(found, (running) => serverOf(running, servers))].flatMap(([server, processes]) => {
     if (!server) return [];
     const [group, resource] = [server.group.name, server.resource.name];
     return [{ key: server.id, server: { cluster: policy.cluster, group, resource }, processes }];

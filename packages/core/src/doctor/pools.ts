@@ -1,5 +1,5 @@
 /** Finds the PgBouncer processes whose clients a pause would not protect, and signs that transaction pooling breaks an application. */
-import { defineMessages, formatList, groupBy } from "../fleet/index.ts";
+import { defineMessages, formatList } from "../fleet/index.ts";
 import { plural } from "../format/format.ts";
 import type { DatabaseAnswer } from "../mscs/index.ts";
 import { canPause, type PoolAnswer, poolDefects } from "../pools/index.ts";
@@ -40,7 +40,7 @@ const say = defineMessages({
   }),
   "session-state": (database: string, found: Sign[]) => ({
     message: `Queries to ${database} can hang or fail: the application uses ${formatList([...new Set(found.map(({ state }) => signs[state].use))])}, which PgBouncer's transaction pooling breaks.`,
-    evidence: [...groupBy(found, ({ node, state }) => `${node} ${state}`).values()].flatMap(
+    evidence: [...Map.groupBy(found, ({ node, state }) => `${node} ${state}`).values()].flatMap(
       ([first, ...more]) =>
         first
           ? `${first.node}: ${plural(more.length + 1, "idle server connection")} with ${signs[first.state].evidence}.`
@@ -64,7 +64,7 @@ export function poolRisks(
     });
   });
   const found = answers.flatMap((answer) => signsOf(answer, servers));
-  const broken = [...groupBy(found, ({ database }) => database)].map(([database, own]) =>
+  const broken = [...Map.groupBy(found, ({ database }) => database)].map(([database, own]) =>
     createRisk("pool-session-state", { place, key: database }, say("session-state", database, own)),
   );
   const pooling = [...new Set(answers.filter(canPause).map(({ pooler }) => pooler.node))];

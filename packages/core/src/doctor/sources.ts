@@ -1,5 +1,5 @@
 /** Turns current problems, validation results and plan warnings into entries of the readiness report. */
-import { defineMessages, fnv1a, groupBy, type Refusal } from "../fleet/index.ts";
+import { defineMessages, fnv1a, type Refusal } from "../fleet/index.ts";
 import { type MscsPolicy, pairChecks, type ValidationTest } from "../mscs/index.ts";
 import { isWallRule } from "../plan/index.ts";
 import { type Place, type Problem, type ProblemCode, problemCodes } from "../problems/index.ts";
@@ -80,7 +80,7 @@ const seriousRules = ["R27", "B-fence-fallback", "B-fence-swapped"];
 /** `refusals` come from planning the deployed file again. Violations of the wall are problems already. */
 export function planRisks(place: Place, refusals: readonly Refusal[]): Risk[] {
   const warnings = refusals.filter(({ rule }) => !isWallRule(rule));
-  const alike = groupBy(warnings, ({ rule, objects, about }) => JSON.stringify([rule, objects, about]));
+  const alike = Map.groupBy(warnings, ({ rule, objects, about }) => JSON.stringify([rule, objects, about]));
   return [...alike.values()].flatMap((list) =>
     list.map(({ rule, objects, about = [], message, reason, cure, repair }, position): Risk => {
       const values = [...objects.map(({ name }) => name).filter((name) => name !== place.name), ...about];

@@ -1,5 +1,5 @@
 /** Offers to add the unit that serves a port rule to the fleet file. */
-import { defineMessages, formatList, groupBy, isServerUnit } from "../fleet/index.ts";
+import { defineMessages, formatList, isServerUnit } from "../fleet/index.ts";
 import { fixTo } from "../problems/index.ts";
 import { serviceId } from "../services/index.ts";
 import { activeRules, serversOfRule } from "./boot.ts";
@@ -30,7 +30,7 @@ export function unnamedUnitRisks(member: Member, servers: readonly ListeningServ
     const isClear = first && canRestart(first) && own.every(({ unit }) => unit === first.unit);
     return isClear && !rule.unit ? [{ ...first, rule: rule.name }] : [];
   });
-  return [...groupBy(found, ({ unit }) => unit)].map(([unit, all]) =>
+  return [...Map.groupBy(found, ({ unit }) => unit)].map(([unit, all]) =>
     createRisk("no-unit", { place: member.place, key: unit }, say("no-unit", member, unit, all)),
   );
 }

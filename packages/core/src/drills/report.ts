@@ -1,5 +1,5 @@
 /** The report of a drill, and the rule for what it proves. */
-import { defineMessages, formatList, groupBy, type Message, paragraph } from "../fleet/index.ts";
+import { defineMessages, formatList, type Message, paragraph } from "../fleet/index.ts";
 import type { Measurement } from "./client-meter.ts";
 
 export interface DrillStep {
@@ -55,7 +55,7 @@ export function unmeasured(service: string): Measurement {
 /** `whole`: the clusters and pairs of which every machine has a step. */
 export function drilledServices(steps: readonly ReportedStep[], whole: readonly string[]): DrilledService[] {
   const all = steps.flatMap(({ cluster, services }) => services.map((part) => ({ ...part, cluster })));
-  return [...groupBy(all, ({ service }) => service)].map(([service, parts]) => {
+  return [...Map.groupBy(all, ({ service }) => service)].map(([service, parts]) => {
     const direct = parts.filter(({ isIndirect }) => !isIndirect);
     const cluster = direct[0]?.cluster ?? "";
     const own = steps.filter((step) => step.cluster === cluster);

@@ -1,5 +1,4 @@
 /** Parses the output of `firewall-cmd`. */
-import { groupBy } from "../fleet/index.ts";
 import type { Firewall } from "./firewall.ts";
 import { portsText, type RequiredPorts } from "./ports.ts";
 
@@ -32,7 +31,7 @@ export function readFirewalld({ zones, services, ...place }: FirewalldOutput): F
     isOpen: (opening) => isAccepting || open.some((part) => zoneAllows(part, opening)),
     changesFor(closed) {
       // firewall-cmd refuses ports and protocols in one command.
-      const kinds = groupBy(closed, ({ protocol }) => protocol === "igmp");
+      const kinds = Map.groupBy(closed, ({ protocol }) => protocol === "igmp");
       const options = [...kinds.values()].map((kind) => `--zone=${zone} ${kind.map(addOption).join(" ")}`);
       // A reload would drop the rules that exist only at run time, such as Podman's.
       return {

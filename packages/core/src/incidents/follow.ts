@@ -2,7 +2,6 @@
  * Groups problems into incidents. Problems that occur in one place in quick succession belong to one incident. A later problem opens a new
  * incident even if the first is still open, so that a standing problem, such as a missing witness, does not hide new failures.
  */
-import { groupBy } from "../fleet/index.ts";
 import { placeId } from "../problems/index.ts";
 import { isOutage } from "./outages.ts";
 import { type Incident, type IncidentProblem, type PlacedAlert, problemsPerIncidentMax } from "./types.ts";
@@ -31,7 +30,7 @@ export function followIncidents(
   const step: Step = { open: [], changes: [] };
   const byIncident = new Map<Incident, PlacedAlert[]>(open.map((incident) => [incident, []]));
   const byPlace = new Map<string, PlacedAlert[]>();
-  const openByPlace = groupBy(open, ({ place }) => placeId(place));
+  const openByPlace = Map.groupBy(open, ({ place }) => placeId(place));
   for (const alert of alerts) {
     const place = placeId(alert.place);
     const incident = incidentFor(alert, openByPlace.get(place) ?? [], now);

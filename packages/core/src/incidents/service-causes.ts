@@ -1,6 +1,5 @@
 /** Links the problems of services to what explains them, so that a list shows each root cause once. */
 
-import { groupBy } from "../fleet/index.ts";
 import { isAlert, isStateOf, type Problem, problemId, worstFirst } from "../problems/problem.ts";
 import type { ProblemCode } from "../problems/registry.ts";
 import { type Service, type ServiceCause, serviceId } from "../services/index.ts";
@@ -20,14 +19,14 @@ const silences: Partial<Record<ProblemCode, ProblemCode>> = {
 export function withServiceCauses(problems: readonly Problem[], services: readonly Service[]): Problem[] {
   if (problems.length === 0) return [];
   const byId = new Map(services.map((service) => [service.id, service]));
-  const byPlace = groupBy(problems, ({ place }) => place.name);
+  const byPlace = Map.groupBy(problems, ({ place }) => place.name);
   const serviceOf = (problem: Problem): Service | undefined => {
     const service = byId.get(serviceId(problem.place.name, problem.subject?.name ?? ""));
     return service && isStateOf(problem, service) ? service : undefined;
   };
   const failingHostsOf = (problem: Problem): string => failingHosts(problem, serviceOf(problem)).join();
   const roots = problems.filter((problem) => isAlert(problem) && problem.rootCause === undefined);
-  const byFailingHosts = groupBy(worstFirst(roots), failingHostsOf);
+  const byFailingHosts = Map.groupBy(worstFirst(roots), failingHostsOf);
   const causeOf = (problem: Problem): Problem | undefined => {
     const service = serviceOf(problem);
     const used = byId.get(service?.rootCause ?? "");

@@ -2,7 +2,7 @@
  * Compares the certificates of a port rule's hosts. With ACME, each host has its own key and serial number, renews on its own day, and
  * may get another intermediate CA. So only differences that clients notice count.
  */
-import { type CertificateDifference, groupBy, type ServedCertificate } from "../fleet/index.ts";
+import { type CertificateDifference, type ServedCertificate } from "../fleet/index.ts";
 import { probesOf } from "../probes/index.ts";
 import { addressesOf, forwardsLocal, hasPort } from "../wlbs/index.ts";
 import type { OutsideCheck, OutsideRequest } from "./check.ts";
@@ -81,7 +81,9 @@ function untrusted(all: readonly HostCertificate[]): CertificateDifference[] {
 /** Clients trust all public CAs alike. Among private ones, the majority decides, and a tie names all hosts. */
 function otherAuthority(all: readonly HostCertificate[]): CertificateDifference[] {
   const own = all.filter(({ isPublic, isSelfSigned }) => !isPublic && !isSelfSigned);
-  const groups = [...groupBy(own, ({ authority }) => authority).values()].sort((a, b) => b.length - a.length);
+  const groups = [...Map.groupBy(own, ({ authority }) => authority).values()].sort(
+    (a, b) => b.length - a.length,
+  );
   return groups
     .slice(groups[0]?.length === groups[1]?.length ? 0 : 1)
     .flat()

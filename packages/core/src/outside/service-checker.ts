@@ -1,5 +1,5 @@
 /** Decides when and how one service is checked from outside, and what the results prove. The controller sends the checks. */
-import { endpointText, groupBy, inSubnet, isIpv4, type Message, parseCidr, render } from "../fleet/index.ts";
+import { endpointText, inSubnet, isIpv4, type Message, parseCidr, render } from "../fleet/index.ts";
 import { type OutsideEvidence, type OutsideSummary, unknownNode } from "../services/index.ts";
 import type { BucketTable } from "../wlbs/index.ts";
 import type { CheckResult, Endpoint, OutsideCheck } from "./check.ts";
@@ -193,7 +193,7 @@ export class ServiceChecker {
         return result ? this.#attemptOf(round, observer, [check, result]) : [];
       }),
     );
-    const byPath = groupBy(attempts, (attempt) => pathKey(this.target, attempt.observer, attempt));
+    const byPath = Map.groupBy(attempts, (attempt) => pathKey(this.target, attempt.observer, attempt));
     for (const [key, list] of byPath) if (list.some(hasPassed)) this.#paths.add(key);
     for (const { result, port } of attempts) if (result.isGreeted) this.#loggingPorts.add(port);
     const isCurrent = ([one]: Attempt[]) =>

@@ -1,6 +1,6 @@
 /** Turns the results of one round into failures of the service, and separates them from failures of an observer. */
 
-import { endpointText, groupBy, isIpv4, type Message } from "../fleet/index.ts";
+import { endpointText, isIpv4, type Message } from "../fleet/index.ts";
 import type { OutsideFailure } from "../services/index.ts";
 import type { CheckResult, Endpoint } from "./check.ts";
 import { failureDetail } from "./texts.ts";
@@ -64,7 +64,7 @@ function blockedPaths(votes: readonly Vote[]): Suspicion[] {
 
 /** For a round with many connections to each endpoint. One observer's delays may be its own link's. */
 export function lossyEndpoints(votes: readonly Vote[]): Suspicion[] {
-  return [...groupBy(votes, suspicionKey).values()].flatMap((own) => {
+  return [...Map.groupBy(votes, suspicionKey).values()].flatMap((own) => {
     const delayed = own.filter(isDelayed);
     const isLossy = delayed.length >= 3 && observersOf(delayed).length > 1 && own.some(hasPassed);
     return isLossy && own[0] ? partial(own[0], failureDetail("lossy", endpointText(own[0])), 3) : [];

@@ -1,6 +1,6 @@
 /** The live state on which a patch run decides, and how a machine's part of it follows from its reports. */
 
-import { defineMessages, groupBy, type Message, shellWord, verbatim } from "../fleet/index.ts";
+import { defineMessages, type Message, shellWord, verbatim } from "../fleet/index.ts";
 import {
   type ClusterView,
   drainProgress,
@@ -157,8 +157,8 @@ export function pairNodeState(
     (gap) => gap.node === node && gap.severity === "error" && !gap.awaitsUpgrade,
   );
   // A further missing program has the same key, and counts as a new defect.
-  const defects = [...groupBy(faults, ({ key, about = "" }) => `${key} ${about}`)].flatMap(([key, gaps]) =>
-    gaps.map((gap, at): [string, Message] => [`${key} ${at}`, defect("setup-gap", gap)]),
+  const defects = [...Map.groupBy(faults, ({ key, about = "" }) => `${key} ${about}`)].flatMap(
+    ([key, gaps]) => gaps.map((gap, at): [string, Message] => [`${key} ${at}`, defect("setup-gap", gap)]),
   );
   if (report.error !== undefined) defects.push(["readiness", defect("check-failed", node, report.error)]);
   const standing = pairNodeStanding(view, node, operations);

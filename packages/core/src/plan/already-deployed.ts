@@ -2,7 +2,7 @@
  * Keeps whatever a release has deployed deployable. If the checks refuse the deployed configuration in the same way, the plan did not
  * cause the refusal, so it is only a warning. A check only has to put the refused values in `about`.
  */
-import { groupBy, type Refusal, render } from "../fleet/index.ts";
+import { type Refusal, render } from "../fleet/index.ts";
 import { prerequisiteRules } from "./bystanders.ts";
 import { asAlreadyDeployed, isWallRule, type RefusalMessage, refusalKey } from "./refusals.ts";
 import type { Intent } from "./types.ts";
@@ -18,7 +18,9 @@ export function excuseDeployed(
 ): Refusal[] {
   const found = check(intent).map(render);
   if (!found.some(isExcusable)) return found;
-  const known = deployed().map((each) => groupBy(check(each).map(render).filter(isExcusable), refusalKey));
+  const known = deployed().map((each) =>
+    Map.groupBy(check(each).map(render).filter(isExcusable), refusalKey),
+  );
   if (known.every(({ size }) => size === 0)) return found;
   return found.map((refusal) => {
     // Each deployed refusal excuses only one, so that repeating the mistake is refused.

@@ -1,5 +1,5 @@
 /** Decides whether a plan deploys the new value of a named secret. The device or service may not have that value yet. */
-import { defineMessages, getOwn, groupBy, type Service } from "../fleet/index.ts";
+import { defineMessages, getOwn, type Service } from "../fleet/index.ts";
 import { isSecretId, secretNameOf, secretsUsedBy } from "../secrets/index.ts";
 import { type ClusterKey, clustersOf, type Policies, pairsOf } from "./clusters.ts";
 import { type RefusalMessage, warning } from "./refusals.ts";
@@ -40,7 +40,7 @@ export function chooseSecretVersions(
 ): SecretChoice {
   const choice: SecretChoice = { secrets: [], rotated: [], warnings: [] };
   const policies = { wlbs: clustersOf(before), mscs: pairsOf(before) };
-  for (const [cluster, versions] of groupBy(offered, (version) => version.cluster)) {
+  for (const [cluster, versions] of Map.groupBy(offered, (version) => version.cluster)) {
     const ids = new Map(versions.map(({ id }) => [secretNameOf(id), id]));
     for (const tier of ["wlbs", "mscs"] as const)
       for (const deployedId of secretsUsedBy(policies[tier].get(cluster)).filter(isSecretId)) {

@@ -1,5 +1,5 @@
 /** Judges what the machines report about their pools. */
-import { formatList, groupBy, type LongTransactionChoice, withPeriod } from "../fleet/index.ts";
+import { formatList, type LongTransactionChoice, withPeriod } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
 import type { PoolReport } from "./messages.ts";
 import type { Pooler } from "./poolers.ts";
@@ -121,7 +121,7 @@ export function unpausedNotes(answers: readonly PoolAnswer[]): string[] {
       .filter(({ code }) => code !== "wait-limit")
       .map(({ code, cause }) => ({ ...answer, code, cause })),
   );
-  return [...groupBy(defects, ({ cause }) => cause)].map(([cause, list]) =>
+  return [...Map.groupBy(defects, ({ cause }) => cause)].map(([cause, list]) =>
     withPeriod(
       `${list[0]?.code === "minimum" ? "Queries can fail" : "Not paused"} on ${nodesOf(list)}: ${cause}`,
     ),

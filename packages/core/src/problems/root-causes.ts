@@ -1,5 +1,4 @@
 /** Links each problem to the one that explains it, so that a list can lead with that one and give one fix. */
-import { groupBy } from "../fleet/index.ts";
 import { type Problem, placeId, problemId, worstFirst } from "./problem.ts";
 import type { ProblemCode } from "./registry.ts";
 
@@ -41,7 +40,7 @@ const nodesOf = ({ nodes, concerns }: Problem): readonly string[] =>
   concerns === undefined ? nodes : [concerns];
 
 export function withRootCauses(problems: readonly Problem[]): Problem[] {
-  const byPlace = groupBy(problems, ({ place }) => placeId(place));
+  const byPlace = Map.groupBy(problems, ({ place }) => placeId(place));
   const linked = problems.map((problem) => {
     const nodes = nodesOf(problem);
     const explains = ({ causes, effects, isCause, isSeenByPeer }: Explanation, other: Problem): boolean =>
@@ -65,7 +64,7 @@ const restartOf = ({ repair }: Problem) => repair?.actions.find((action) => acti
 /** One stopped server fails all of its port rules. The worst problem whose restart also repairs the others is their root. */
 function withSharedUnits(problems: readonly Problem[]): Problem[] {
   const candidates = worstFirst(problems.filter((one) => one.rootCause === undefined && restartOf(one)));
-  const byPlace = groupBy(candidates, ({ place }) => placeId(place));
+  const byPlace = Map.groupBy(candidates, ({ place }) => placeId(place));
   return problems.map((problem) => {
     const own = problem.rootCause === undefined && restartOf(problem);
     if (!own) return problem;
@@ -92,7 +91,7 @@ export function byRootCause(problems: readonly Problem[]): ProblemTree[] {
     );
     return cause && problemId(cause) !== problemId(problem) ? rootOf(cause) : problem;
   };
-  return [...groupBy(problems, rootOf)].map(([root, all]) => ({
+  return [...Map.groupBy(problems, rootOf)].map(([root, all]) => ({
     root,
     effects: all.filter((one) => one !== root),
   }));

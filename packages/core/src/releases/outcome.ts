@@ -1,5 +1,5 @@
 /** Decisions about a release as a whole: which hosts go back after a failure, and what it reports at the end. */
-import { groupBy, type Message, paragraph, verbatim } from "../fleet/index.ts";
+import { type Message, paragraph, verbatim } from "../fleet/index.ts";
 import { sayRelease } from "./messages.ts";
 
 interface StepOutcome {
@@ -64,7 +64,7 @@ export function releaseSummary(outcome: ReleaseOutcome): Message {
     canceledBy === null ? sayRelease("failed") : sayRelease("canceled", canceledBy),
     verbatim((failed ?? (migration.state === "canceled" ? migration : null))?.message),
     hosts.every(({ isChanged }) => !isChanged) && sayRelease("untouched"),
-    ...[...groupBy(back, ({ fallback }) => fallback ?? "")].map(([to, some]) =>
+    ...[...Map.groupBy(back, ({ fallback }) => fallback ?? "")].map(([to, some]) =>
       sayRelease("undone", nodes(some), to),
     ),
     ...changed.map(({ node, undo }) =>

@@ -1,5 +1,5 @@
 /** Selects and describes the nodes of a service. */
-import { formatList, groupBy, render } from "../fleet/index.ts";
+import { formatList, render } from "../fleet/index.ts";
 import type { HostCause } from "./host-details.ts";
 import type { NodeHealth, NodeVerdict, ServiceNode } from "./service.ts";
 
@@ -35,7 +35,7 @@ export function renderNode(verdict: NodeVerdict): ServiceNode {
 
 /** For example "web-1 and web-2: connection refused; web-3: stopped". */
 export function joinDetails(nodes: readonly ServiceNode[]): string {
-  return [...groupBy(nodes, ({ detail }) => detail)]
+  return [...Map.groupBy(nodes, ({ detail }) => detail)]
     .slice(0, namesMax)
     .map(([detail, alike]) => `${names(alike)}: ${detail}`)
     .join("; ");

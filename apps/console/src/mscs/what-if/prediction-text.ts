@@ -1,6 +1,6 @@
 /** Sorts and formats what-if predictions. */
 
-import { compareNames, groupBy } from "@bulkhead/core/fleet";
+import { compareNames } from "@bulkhead/core/fleet";
 import { duration, plural } from "@bulkhead/core/format";
 import type { GroupOutcome, PredictedStep, Prediction } from "@bulkhead/core/mscs";
 import type { StateRole } from "@bulkhead/ui/state.tsx";
@@ -37,7 +37,7 @@ export function worstFirst(groups: readonly GroupOutcome[]): GroupOutcome[] {
 /** Summarizes all groups in one sentence, such as "1 group stops, 1 moves, 2 stay." */
 export function predictionSummary({ groups, hasQuorum }: Prediction): string {
   if (groups.length === 0) return "The pair has no groups.";
-  const byVerdict = groupBy(worstFirst(groups), ({ verdict }) => verdict);
+  const byVerdict = Map.groupBy(worstFirst(groups), ({ verdict }) => verdict);
   const parts = [...byVerdict].map(([verdict, { length: n }], i) => {
     const word = verdictLabels[verdict].word.toLowerCase();
     return `${i === 0 ? plural(n, "group") : n} ${n === 1 ? word : pluralVerb(word)}`;

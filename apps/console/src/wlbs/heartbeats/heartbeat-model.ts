@@ -4,7 +4,6 @@
  */
 
 import type { WlbsCluster } from "@bulkhead/api/conditions";
-import { groupBy } from "@bulkhead/core/fleet";
 import { plural } from "@bulkhead/core/format";
 import { formatList } from "../../actions/effect.ts";
 import type { NameOf } from "../cluster-model.ts";
@@ -191,7 +190,7 @@ export function lossText({ lostPercent }: Pick<HeartbeatLink, "lostPercent">): s
 
 /** Finds hosts that get heartbeats but not frames to the cluster MAC. They look healthy but lose clients. */
 function frameProblems(cells: readonly HeartbeatLink[], nameOf: NameOf): HeartbeatProblem[] {
-  const missed = groupBy(
+  const missed = Map.groupBy(
     cells.filter(({ probeHeard }) => probeHeard === false),
     ({ listener }) => listener,
   );

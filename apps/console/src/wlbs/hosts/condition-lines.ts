@@ -1,7 +1,6 @@
 /** Summarizes host states, naming the unhealthy hosts and counting the healthy ones. */
 
 import type { Condition } from "@bulkhead/api/conditions";
-import { groupBy } from "@bulkhead/core/fleet";
 import { plural } from "@bulkhead/core/format";
 import { roleOrder, type StateRole } from "@bulkhead/ui/state.tsx";
 import { formatList } from "../../actions/effect.ts";
@@ -15,7 +14,7 @@ export interface ConditionLine {
 
 /** Returns one line per state, worst first. */
 export function conditionLines(hosts: readonly { node: string; condition: Condition }[]): ConditionLine[] {
-  return [...groupBy(hosts, ({ condition }) => condition.word)]
+  return [...Map.groupBy(hosts, ({ condition }) => condition.word)]
     .map(([word, members]): ConditionLine => {
       const role = members[0]?.condition.role ?? "ok";
       if (members.length === hosts.length && hosts.length > 1) return { role, word, who: "all hosts" };

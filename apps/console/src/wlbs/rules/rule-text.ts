@@ -1,6 +1,5 @@
 /** Formats a port rule's settings. */
 
-import { groupBy } from "@bulkhead/core/fleet";
 import { duration, plural } from "@bulkhead/core/format";
 import { type Probe, type ProbeCheck, probesOf, programText } from "@bulkhead/core/probes";
 import { formatRuleTarget, type Hook, type PortRule, rulesOf } from "@bulkhead/core/wlbs";
@@ -50,7 +49,7 @@ function orderText(priorities: PortRule["priorities"], nameOf: NameOf): string {
 
 /** Hosts with the most common weight are summarized as "others". */
 function weightsText({ weights }: PortRule, nameOf: NameOf): string {
-  const groups = [...groupBy(weights, ({ weight }) => weight)].sort((a, b) => a[1].length - b[1].length);
+  const groups = [...Map.groupBy(weights, ({ weight }) => weight)].sort((a, b) => a[1].length - b[1].length);
   const mostCommon = groups.length > 1 && (groups.at(-1)?.[1].length ?? 0) > 1 ? groups.pop() : undefined;
   const exceptions = groups
     .flatMap(([weight, hosts]) => hosts.map(({ hostId }) => ({ weight, hostId })))

@@ -33,7 +33,7 @@ beforeAll(async () => {
   const admin = await database.connect();
   await admin.query(`update "Plan" set "yaml" = $1`, [omitted]);
   await rig.restart();
-  for (const name of [...story.agents.keys()]) await enrollAgain(name);
+  for (const name of story.agents.keys().toArray()) await enrollAgain(name);
 });
 afterAll(async () => {
   await rig.close();

@@ -1,5 +1,5 @@
 /** Turns the state of each service into a problem. No other problem says that a service is down. */
-import { formatList, groupBy } from "@bulkhead/core/fleet";
+import { formatList } from "@bulkhead/core/fleet";
 import {
   createProblem,
   incidentDelayMs,
@@ -33,7 +33,7 @@ export function withServiceProblems(
   now: number,
 ): Problem[] {
   const troubled = services.filter(({ state }) => state !== "up");
-  const victims = groupBy(troubled, ({ rootCause }) => rootCause);
+  const victims = Map.groupBy(troubled, ({ rootCause }) => rootCause);
   const problems = troubled.flatMap((service) => {
     const code = codeOf(service, others, now);
     return code === null ? [] : problemOf(service, code, victims.get(service.id));

@@ -46,7 +46,7 @@ it.each<[string, ChecksumFacts, ChecksumProgress, string]>([
   ["a primary with checksums stays", pair(true, false), fresh, "enable"],
   ["the end waits for the replica", pair(true, true, { isReplicaReady: false }), fresh, "wait"],
   ["both have them", pair(true, true), fresh, "enabled"],
-])("%s", (_, facts, progress, expected) => {
+])("%s", (_, ...[facts, progress, expected]) => {
   const step = nextChecksumStep(facts, progress);
   expect(step.kind === "finish" ? step.outcome.message?.code : step.kind).toBe(expected);
 });

@@ -7,7 +7,6 @@ import {
   canonicalAddress,
   defineMessages,
   getOwn,
-  groupBy,
   type Message,
   type Refusal,
   render,
@@ -143,7 +142,7 @@ function conflicts(intent: Intent, inventory: Inventory): RefusalMessage[] {
 }
 
 function index<T>(items: readonly T[], keyOf: (item: T) => string): (key: string) => T[] {
-  const byKey = groupBy(items, keyOf);
+  const byKey = Map.groupBy(items, keyOf);
   return (key) => byKey.get(key) ?? [];
 }
 

@@ -3,7 +3,6 @@ import {
   type Cidr,
   defineMessages,
   getOwn,
-  groupBy,
   inSubnet,
   isIpv4,
   type Message,
@@ -228,7 +227,7 @@ function fenceUses({ mscs }: Intent): DeclaredUse[] {
 
 /** The addresses that nodes report and that no use in the fleet file or the deployed plan accounts for. */
 function heldUses({ intent, inventory, deployed }: Fleet, declared: readonly AddressUse[]): Use[] {
-  const usesOf = groupBy(declared, ({ subject }) => subject);
+  const usesOf = Map.groupBy(declared, ({ subject }) => subject);
   const roles = new Map([...nodeRoles(intent), ...nodeRoles(deployed)].map((at) => [at.node, at]));
   const running = new Set(nodeRoles(deployed).map(({ node }) => node));
   const heartbeats = new Set(inventory.inForce?.own.map(({ address }) => address));

@@ -6,7 +6,6 @@
 import {
   type ConflictingUse,
   defineMessages,
-  groupBy,
   type Message,
   type ObjectRef,
   type Refusal,
@@ -75,7 +74,7 @@ export function withConflictsExplained(
   for (const kind of kinds) {
     const reports = reportsBySubject(rest.map(render), kind);
     if (reports.size === 0) continue;
-    const usesOf = groupBy(kind.uses({ ...fleet, intent }), ({ subject }) => subject);
+    const usesOf = Map.groupBy(kind.uses({ ...fleet, intent }), ({ subject }) => subject);
     const draft = JSON.parse(JSON.stringify(intent)) as Intent;
     const found = [...reports].flatMap(([subject, refusals]) =>
       conflictsAmong(usesOf.get(subject) ?? []).map((conflict) => {
@@ -96,7 +95,7 @@ function reportsBySubject(refusals: readonly Refusal[], { kind, rules }: Kind): 
   const reports = rules.flatMap((rule) =>
     refusals.filter((each) => each.rule === rule && each.severity === "error" && subjectOf(each) !== ""),
   );
-  return groupBy(reports, subjectOf);
+  return Map.groupBy(reports, subjectOf);
 }
 
 interface Conflict {

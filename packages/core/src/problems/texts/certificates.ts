@@ -1,5 +1,5 @@
 /** The text of the problem that names the hosts whose certificates differ. */
-import { type CertificateDifference, escapeControls, formatList, groupBy } from "../../fleet/index.ts";
+import { type CertificateDifference, escapeControls, formatList } from "../../fleet/index.ts";
 import type { ProblemText } from "./text.ts";
 
 const namesMax = 3;
@@ -33,7 +33,7 @@ const fixes: Record<CertificateDifference["kind"], string> = {
 
 export const certificateTexts = {
   "certificate-differs": (args: { service: string; differences: CertificateDifference[] }): ProblemText => {
-    const sentences = [...groupBy(args.differences, clauseOf)].map(
+    const sentences = [...Map.groupBy(args.differences, clauseOf)].map(
       ([clause, own]) =>
         `The certificate on ${formatList(own.map(({ node }) => node))} ${escapeControls(clause)}.`,
     );

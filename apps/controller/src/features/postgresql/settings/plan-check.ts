@@ -1,13 +1,6 @@
 /** B-database: has both nodes' PostgreSQL check what a plan changes in a database's settings, clients and source. */
 
-import {
-  createRefusal,
-  groupBy,
-  isSameJson,
-  type Refusal,
-  type RefusalText,
-  render,
-} from "@bulkhead/core/fleet";
+import { createRefusal, isSameJson, type Refusal, type RefusalText, render } from "@bulkhead/core/fleet";
 import {
   type DeclaredChange,
   databaseIn,
@@ -64,12 +57,13 @@ async function checkChange(
     answer.ok ? answer.value.findings.map((finding) => ({ node, finding: readFinding(finding) })) : [],
   );
   // Both nodes usually find the same.
-  const merged = [...groupBy(findings, ({ finding }) => JSON.stringify(finding)).values()].flatMap((same) =>
-    same.slice(0, 1).map(({ finding: { severity, message, fix } }) => {
-      const nodes = same.map(({ node }) => node);
-      const text = { message: masked(message), fix: masked(fix) };
-      return refusal(severity, render(say("finding", database.id, nodes, text)));
-    }),
+  const merged = [...Map.groupBy(findings, ({ finding }) => JSON.stringify(finding)).values()].flatMap(
+    (same) =>
+      same.slice(0, 1).map(({ finding: { severity, message, fix } }) => {
+        const nodes = same.map(({ node }) => node);
+        const text = { message: masked(message), fix: masked(fix) };
+        return refusal(severity, render(say("finding", database.id, nodes, text)));
+      }),
   );
   const unchecked = answers.flatMap(({ node, answer }) =>
     answer.ok ? [] : refusal("warn", render(say("unchecked", database.id, node, answer.message))),

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import type { ClusterFinding } from "@bulkhead/api";
-import { formatList, groupBy } from "@bulkhead/core/fleet";
+import { formatList } from "@bulkhead/core/fleet";
 import { findingKey } from "@bulkhead/core/stored";
 import type { HostProblem, WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { HostReport } from "../../../base/reports/host-reports.ts";
@@ -22,7 +22,7 @@ export function clusterFindings(
   const reported = hosts.flatMap(({ host, fresh }) =>
     (fresh?.findings ?? []).map((finding) => ({ ...finding, node: host.node })),
   );
-  const byKind = groupBy(reported, findingKey);
+  const byKind = Map.groupBy(reported, findingKey);
   const joined = [...byKind.values()].map((reports) => joinedFinding(policy, reports));
   return withSplit(joined, split).toSorted((a, b) => rank(a) - rank(b) || a.since - b.since);
 }

@@ -1,6 +1,5 @@
 /** Merges the hosts' convergence histories, so that each convergence is listed once. */
 import type { ClusterConvergence } from "@bulkhead/api";
-import { groupBy } from "@bulkhead/core/fleet";
 import type { ConvergenceRecord } from "@bulkhead/core/wlbs";
 import type { HostReport } from "../../../base/reports/host-reports.ts";
 
@@ -16,7 +15,7 @@ export function mergedHistory(hosts: readonly HostReport[]): ClusterConvergence[
   const records = hosts.flatMap((reporter) =>
     (reporter.last?.history ?? []).map((record) => ({ record, reporter })),
   );
-  const byEpoch = groupBy(records, ({ record }) => record.epoch);
+  const byEpoch = Map.groupBy(records, ({ record }) => record.epoch);
   return [...byEpoch.values()]
     .map(merged)
     .toSorted((a, b) => b.startedAt - a.startedAt)
