@@ -43,4 +43,8 @@ export const acceptedChanges: readonly AcceptedChange[] = [
       "tokenMs: default changed from 1000 to 5000",
     ],
   },
+  {
+    reason: "The pattern of an IPv6 address is wider: it may now end in an IPv4 address.",
+    changes: ["|::([0-9a-fA-F]{1,4})?)$"],
+  },
 ];

@@ -174,8 +174,15 @@ async function installPackages(onStart: OnStart): Promise<void> {
   ];
   const fix =
     "Check the network and the npm registry, then run the command again; nothing is half-installed.";
-  const env = { PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD: "1", NODE_ENV: "development" };
-  await run("npm", args, { cwd: root, env, fix, onStart });
+  const env = {
+    PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD: "1",
+    NODE_ENV: "development",
+    PATH: pathWith(process.execPath),
+  };
+  const options = { cwd: root, env, fix, onStart };
+  const script = process.env.npm_execpath;
+  if (script?.endsWith(".js")) await run(process.execPath, [script, ...args], options);
+  else await run("npm", args, options);
 }
 
 /** A PATH in which `node` is the given one. */

@@ -2,22 +2,18 @@
 import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
 
-/** The "optimized" bit in the result of %GetOptimizationStatus. */
-const optimized = 1 << 4;
-
-/** Runs a function many times and returns its optimization status. */
-function statusOfHotFunction(before: string): number {
+function isHotFunctionOptimized(before: string): boolean {
   const program = `${before}
     function hot(value) { return value * 3 + 1; }
     let sum = 0;
     for (let index = 0; index < 3e6; index += 1) sum += hot(index);
-    console.log(%GetOptimizationStatus(hot));`;
+    console.log(%ActiveTierIsTurbofan(hot) || %ActiveTierIsMaglev(hot));`;
   const options = ["--allow-natives-syntax", "--single-threaded", "--input-type=module"];
-  return Number(execFileSync(process.execPath, options, { input: program, encoding: "utf8" }));
+  return JSON.parse(execFileSync(process.execPath, options, { input: program, encoding: "utf8" }));
 }
 
 it("does not optimize hot code", () => {
   const module = new URL("reduce-memory.ts", import.meta.url).href;
-  expect(statusOfHotFunction("") & optimized).toBe(optimized);
-  expect(statusOfHotFunction(`(await import("${module}")).reduceMemoryUse();`) & optimized).toBe(0);
+  expect(isHotFunctionOptimized("")).toBe(true);
+  expect(isHotFunctionOptimized(`(await import("${module}")).reduceMemoryUse();`)).toBe(false);
 });

@@ -15,7 +15,11 @@ beforeEach(() => {
 const ask = (request: CopyRequest) => keepControllerBackup(directory, JSON.stringify(request));
 
 /** `sent` are the parts that arrive. */
-async function send(takenAt: number, parts: string[], replaces: number | null = null, sent = parts) {
+async function send(
+  takenAt: number,
+  parts: string[],
+  { replaces = null as number | null, sent = parts } = {},
+) {
   await ask({ step: "begin", bytes: parts.join("").length });
   for (const part of sent) await ask({ step: "append", data: btoa(part) });
   const sha256 = createHash("sha256").update(parts.join("")).digest("hex");
@@ -25,7 +29,7 @@ async function send(takenAt: number, parts: string[], replaces: number | null = 
 it("keeps five copies, among them the last one even if its date is the oldest", async () => {
   for (const takenAt of [10, 20, 30, 40, 50]) await send(takenAt, ["a"]);
   expect(await send(60, ["a"])).toEqual([20, 30, 40, 50, 60]);
-  expect(await send(70, ["a"], 60)).toEqual([20, 30, 40, 50, 70]);
+  expect(await send(70, ["a"], { replaces: 60 })).toEqual([20, 30, 40, 50, 70]);
   expect(await send(5, ["a"])).toEqual([5, 30, 40, 50, 70]);
   expect(readdirSync(directory)).toContain("controller-19700101T000005Z.backup");
 });
@@ -46,11 +50,14 @@ it.each([1, 2])("has only whole copies after random broken transfers, with seed 
     const parts = ["copy ", "of ", `${takenAt}`];
     const before = (await ask({ step: "list" })).data;
     const broken = [parts.slice(0, 2), parts.toReversed(), [...parts, "more"]][die % 8];
-    if (broken) await expect(send(takenAt, parts, last, broken)).rejects.toThrow("incomplete or damaged");
+    if (broken)
+      await expect(send(takenAt, parts, { replaces: last, sent: broken })).rejects.toThrow(
+        "incomplete or damaged",
+      );
     else if (die % 8 === 3)
       await ask({ step: "begin", bytes: 1 }).then(() => ask({ step: "append", data: btoa("cut") }));
     else {
-      expect(await send(takenAt, parts, die < 128 ? last : null)).toContain(takenAt);
+      expect(await send(takenAt, parts, { replaces: die < 128 ? last : null)).toContain(takenAt });
       last = takenAt;
     }
     if (last !== takenAt) expect((await ask({ step: "list" })).data).toEqual(before);

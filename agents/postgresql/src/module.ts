@@ -11,13 +11,13 @@ import { readServerLog } from "./activity/server-log.ts";
 import { readSessionState, StatusReader } from "./activity/status.ts";
 import { answerBackupRequest, applyRepositories } from "./backup-requests.ts";
 import type { BackupContext } from "./backups/context.ts";
-import { writeCertificate } from "./declared/certificate.ts";
 import { removeUnusedPasswords, writeDeclaredFiles } from "./declared/files.ts";
 import { Requests } from "./declared/requests.ts";
 import { checkOwnCopy } from "./move-in/check-copy.ts";
 import { readSourceFacts } from "./move-in/source-facts.ts";
 import { SourceWatch } from "./move-in/source-watch.ts";
 import { checkForCopying, checkPlanned } from "./plan-check.ts";
+import { writeCertificate } from "./server/certificate.ts";
 import { createUser } from "./server/create-user.ts";
 import {
   type DatabaseNames,

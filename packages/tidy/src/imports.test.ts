@@ -130,7 +130,7 @@ const forTestsIn: Record<string, readonly string[]> = {
   "agents/node": ["core/doctor", "core/pools", "core/proposal"],
   "agents/wlbs": ["core/fields", "core/plan", "spec"],
   "apps/cli": ["core/mscs", "core/plan", "runtime/machine"],
-  scripts: ["core/fields", "core/plan"],
+  scripts: ["core/draft", "core/fields", "core/plan", "core/proposal"],
 };
 
 function mayImport(file: SourceFile, { target, isType }: Import): boolean {

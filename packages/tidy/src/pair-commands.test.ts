@@ -32,6 +32,8 @@ it("recopy is named only in the table, its rules, its plan and the fix that offe
     .filter(
       ({ name }) => !/^packages\/core\/src\/(fixes\/fix-action|mscs\/live\/replica-fix)\.ts$/.test(name),
     )
+    // These lists of words and of changes are data.
+    .filter(({ name }) => !/\/(own-words|accepted-changes)\.ts$/.test(name))
     .filter(({ name, text }) => !name.startsWith("e2e/") && /recopy/i.test(text));
   expect(naming.map(({ name }) => name).sort()).toEqual([
     "agents/mscs/src/operations/plans.ts",

@@ -27,7 +27,7 @@ function needsApplying({ policy, secrets }: AppliedPolicy, root: string): boolea
   const directory = declaredDirectory(root);
   if (policy.service === "wlbs") return existsSync(join(directory, "pgbackrest.conf"));
   if (policy.repositories?.length || secrets.databaseTls?.server) return true;
-  if (existsSync(directory) && readdirSync(directory).some((name) => name !== caFile)) return true;
+  if (existsSync(directory) && readdirSync(directory).join() !== caFile) return true;
   return (policy.service === "mscs" ? policy.mscs.groups : [])
     .flatMap(({ resources }) => resources)
     .filter((resource) => resource.type === "replicatedPostgresql")

@@ -1,8 +1,8 @@
 /** Reads the status of a database's server, and the state that its connections keep. Each takes one run of psql. */
 import type { DatabaseAnswer, DatabaseStatus } from "@bulkhead/core/mscs";
 import { type ClientSession, RecentClients } from "@bulkhead/core/mscs/database-agent";
-import { usesCertificateSql } from "../declared/certificate.ts";
 import { expectedDigest } from "../declared/files.ts";
+import { usesCertificateSql } from "../server/certificate.ts";
 import { type PairDatabase, runningLayout } from "../server/database.ts";
 import { diskOf, type Machine } from "../server/machine.ts";
 import { errorOf, literal, queryLocally, runLocally } from "../server/psql.ts";

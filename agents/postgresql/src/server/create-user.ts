@@ -4,7 +4,7 @@ import { createHmac, hash, pbkdf2Sync, randomBytes } from "node:crypto";
 import type { DatabaseAnswer } from "@bulkhead/core/mscs";
 import { sqlIdentifier } from "@bulkhead/core/mscs/database-agent";
 import type { Execution } from "@bulkhead/runtime";
-import { caFileOf, usesCertificateSql } from "../declared/certificate.ts";
+import { caFileOf, usesCertificateSql } from "./certificate.ts";
 import { type PairDatabase, runningLayout } from "./database.ts";
 import type { Machine } from "./machine.ts";
 import { errorOf, literal, queryLocally, runLocally, runRemotely } from "./psql.ts";

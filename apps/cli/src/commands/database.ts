@@ -5,6 +5,7 @@ import { type Command, InvalidArgumentError } from "commander";
 import { countParser } from "../option-values.ts";
 import { print } from "../output.ts";
 import type { Session } from "../session.ts";
+import { writeLine } from "../terminal.ts";
 import type { BackupOptions } from "./database/backup.ts";
 import { createDatabase } from "./database/create.ts";
 import { findDatabase, targetOf } from "./database/find.ts";

@@ -11,7 +11,7 @@ ahead ahosts
 alert alertmanager alerts algorithm alias aliases alike alive aliyun allow allowed allows alone along alpha alpine already also alter altered alternative although always
 ambiguous amcheck amount
 anchor anchors announce announced announces another answer answered answering answers anti anyone anything anyway anywhere
-apache apart apos appear appears append appends application applied applies apply applying approve approved apps
+apache apart apos appear appears append appends application applications applied applies apply applying approve approved apps
 arbiter architecture architectures archive archived archiver archiving args argument arguments around arptables array arrive arrived article
 aside asked asks assertion assigned assumed assumes asterisks async asynchronous asynchronously asyncmon
 attach attached attachment attack attempt attempts attention attribute attributes
@@ -30,18 +30,18 @@ bypass byte bytes
 cable cables cabling cache cached call called cancel canceled canceling cancels candidate cannot canonical capabilities card cards carriage carried carrier carries carry cascade case cast catch catching category caught cause causes
 cells cert certain certificate certificates certutil
 cgroup
-chain chains challenge change changed changes changing channel character characters charset chat chcon check checked checker checking checkout checkpoint checkpointer checks checksum chgrp child children chmod choice choices choose choosing chose chosen chown chrony chronyc chronyd chrt chunk
+chain chains challenge change changed changes changing channel character characters charset chat chcon check checked checker checking checkout checkpoint checkpointer checks checksum checksums chgrp child children chmod choice choices choose choosing chose chosen chown chrony chronyc chronyd chrt chunk
 cibadmin circular
 claim claimed claims clashes class classes clean cleaning cleanly clear cleared clearing clears client clients clientspec clock clocks clone cloned clones close closed closes closing cloud clouds cluster clustered clusters
 cmdline
 code codes collation collations collcollate collctype colleague collector colliculocale colllocale collname collnamespace collocated collprovider colon colons column columns combine come comes comm comma command commands commas comment comments commit commits committed committing common communicate compare compared compares comparison compatible compiler complete completed completely completes completion compose compress compute concerns concurrently conda condition conditions config configuration configurations configure configured confirm confirmation confirmations confirmed confirming conflict conflicts confuse connamespace connect connected connecting connection connections connects conntrack consecutive consensus considered considers consist consistent console const constraint constraints consumer contact contacts contain container containing contains content contents context continue continued continues continuing continuous contrib control controller controllers controls conv converge converged convergence convergences converging convert converted cookie cookies coordinator coordinators copied copies copy copying core coroqnetd corosync correct corrupt corrupted costs could count counted counter counters counting counts cover covered covers
-crash crashed crawl create created createdb createrole creates creating credential credentials critical crmd cross
+crash crashed crawl create created createdb createrole creates creating credential credentials critical crmd cross crosses
 cups cupsd cure curl current cursor custom cutover
 cycle
 daddr daemon daemons daily damaged dash dashes data database databases datagram datagrams datallowconn datcollate datcollversion datconnlimit datctype datdba date daticulocale datistemplate datlocale datlocprovider datname days
 dbname dbus
 dead deadline deadman deaf debian debug decide decides decision declaration declare declared declares decompress decrypted dedicated deep deeply default defaults defect deferred define defined defines definition degraded delay delayed delaying delays delegate delete deleteall deleted deliver delivered deliveries delivery demand demote demoted demoting demotion denied denies depend dependencies dependency dependent depends deploy deployed deploying deployment deployments deploys depth derive derived desc describe described describes description destination destroy destroying destroys detached detail details detect detected detection determine determines deviation device devices
-dictfile dictionaries diff differ difference differences different differential differently differs digest digests digit digits direct direction directive directives directly director directories directors directory dirname disable disabled disables discard discarded discarding disconnected disconnects discovery disk disks dispatcher display disrupt dist distinct distinguish distributed distribution diverged divided
+dictfile dictionaries dies diff differ difference differences different differential differently differs digest digests digit digits direct direction directive directives directly director directories directors directory dirname disable disabled disables discard discarded discarding disconnected disconnects discovery disk disks dispatcher display disrupt dist distinct distinguish distributed distribution diverged divided
 dmsetup
 dnat
 docs doctor document does doesn doing domain done dots double doubt down download downloaded downloading downtime
@@ -78,7 +78,7 @@ fsck fsfreeze fsid fstab fstype fsync
 full fully function functions fuser future
 fwmark
 gate gateway gateways gauge gave
-generate generated generates generation generic gentle getconf getent gets
+generate generated generates generation generic gentle getconf getent gets getting
 gids give given gives
 glibc global globally
 goal goes gone good goto
@@ -87,7 +87,7 @@ gssencmode
 guard guarded guess guide guides
 gzip
 half halt halted halts hand handed handled handler handles handling handover hands handshake hang hangs happen happened happening happens haproxy hard hardware harm harmed harmless hasgroups hash hashes have
-head header headers health healthier healthy healthz hear heard hears heartbeat heartbeats held hello help helper helpers here hexadecimal
+head header headers health healthchecks healthier healthy healthz hear heard hears heartbeat heartbeats held hello help helper helpers here hexadecimal
 hidden hide hides high highavailability higher history
 hold holder holders holding holds home hook hooks hoplimit host hostaddr hostlist hostname hosts hostssl hour hours however
 html http https
@@ -116,7 +116,7 @@ kthreadd
 kubernetes
 label labels lack lacks lane lang lapsed large larger last lasts latched late later latest launched layout
 ldapsearch
-lead leading leads learning learns lease leased leases least leave leaves leaving left length lengthen less lets letter letters level levels
+lead leading leads learn learning learns lease leased leases least leave leaves leaving left length lengthen less lets letter letters level levels
 libdir libraries library libvirt lifeline lifetime lift like limit limited limits linbit line lineage lines link linked linkinfo linking linknumber links linux list listed listen listener listening listens lists little live
 lladdr
 load loadavg loaded loads local locale locales localhost locally location lock locked locks locktype logfile logged logging logical login logoff logon logout logs long longdesc longer longest look looked looks lookup loop loopback loops lose loses losing loss lossy lost lower lowered lowest
@@ -133,10 +133,10 @@ multi multicast multihop multiple multiplier musl must mutation
 mysql mysqladmin
 name named names namespace narrow
 ndjson
-near nearly need needed needrestart needs neigh neighbor neither nested netdev netfilter netplan network networks never newer newest next nexthdr
+near nearly need needed needrestart needs neigh neighbor neither nested netdev netfilter network networks never newer newest next nexthdr
 nftables
 nginx
-nice night nightly
+nice nightly
 noatime nobody nobypassrls nocreatedb nocreaterole nodad node nodeid nodes none nonexistent nopreempt noreplication noreverse nosniff nosuperuser note notes nothing notice noticed notices notification notifications notified notify nowayout nowhere
 null number numbers
 nvpair
@@ -154,7 +154,7 @@ ours outage outages outcome outdated outgoing outlasts outlook output outside
 over overdue overlap overlapping overlaps overlay overloaded overridden override overrides overtaken overview overwrite overwriting overwritten
 owned owner owners ownership owns
 pacemaker pacemakerd package packages packet packets page pages pair pairs paragraph parameter parameters params parent parsed part partial partially partition partitioned partitions partly partner parts pass passed passes passfile passing passive passkey passphrase passphrases passwd password passwords past paste pasted patch patched patches path paths pattern pausable pause paused pauses pausing payload
-peer peers pending people percent perform performed period periods permanent permanently permission permissions permits permitted persistence persistent persists person
+peer peers pending people percent perform performed period periods perl permanent permanently permission permissions permits permitted persistence persistent persists person
 pgbackrest pgbouncer pgctl pgdata pgpass pgport pgrep pgsql
 phase phrase physical physically
 pick picked picks pidof ping pings pinned pipe
@@ -169,7 +169,7 @@ qemu
 qnetd
 qualified quarter queried querier queries query question queue queued queues quick quiet quit quorum quot quota quote quoted quotes
 rabbitmq race raise raised raises rand random range ranges rank ranks rate ratio
-reach reachable reached reaches reaching react read readable readiness reading readlink readonly reads ready real really realpath reapplied reason reasons reboot rebooted rebooting reboots rebuild rebuilt recall receipt receive received receiver receives receiving recent reception recheck recipients recognize recommended reconfigured reconnect reconnected reconnects recopy record recorded records recover recovered recovering recovers recovery recur recursive redhat redirect redirects redis redistribution redo redundancy refer reference references refers refresh refreshing refusal refusals refuse refused refuses regained regardless regex region registered regular regularly rehearse reindex reindexdb reinstalled reject rejected rejecting rejection rejects rejoin rejoined rejoins relative release released releases releasing relkind relname relnamespace reload reloaded reloading reloads relpersistence remain remaining remains remember remote removal remove removed removes removing rename renamed renaming render renew renewal renewals renewed renewer renewing renumbered reopening reordered reorders repair repaired repeat repeatable repeated replace replaced replacement replaces replacing replay replayed replaying replica replicate replicated replication replies reply repo repoquery report reported reporting reports repositories repository represent represented request requested requests require required requirements requirepass requires requiressl reserve reserved reset resets resetting resolution resolve resolved resolvers resolves resource resources respond responded responding responds response responses rest restart restarted restarting restarts restore restorecon restored restores restoring result results resume resumed resumes resuming retained retired retried retries retrieved retry retrying return returned returning returns retype reuse reverse reversed revert reverted review reviewed revision revoke revoked rewind rewound rewritten
+reach reachable reached reaches reaching react read readable readiness reading readings readlink readonly reads ready real really realpath reapplied reason reasons reboot rebooted rebooting reboots rebuild rebuilt recall receipt receive received receiver receives receiving recent reception recheck recipients recognize recommended reconfigured reconnect reconnected reconnects recopy record recorded records recover recovered recovering recovers recovery recur recursive redhat redirect redirects redis redistribution redo redundancy refer reference references refers refresh refreshing refusal refusals refuse refused refuses regained regardless regex region registered regular rehearse reindex reindexdb reinstalled reject rejected rejecting rejection rejects rejoin rejoined rejoins relative release released releases releasing relkind relname relnamespace reload reloaded reloading reloads relpersistence remain remaining remains remember remote removal remove removed removes removing rename renamed renaming render renew renewal renewals renewed renewer renewing renumbered reopening reordered reorders repair repaired repeat repeatable repeated replace replaced replacement replaces replacing replay replayed replaying replica replicate replicated replication replies reply repo repoquery report reported reporting reports repositories repository represent represented request requested requests require required requirements requirepass requires requiressl reserve reserved reset resets resetting resolution resolve resolved resolvers resolves resource resources respond responded responding responds response responses rest restart restarted restarting restarts restore restorecon restored restores restoring result results resume resumed resumes resuming retained retired retried retries retrieved retry retrying return returned returning returns retype reuse reverse reversed revert reverted review reviewed revision revoke revoked rewind rewound rewritten
 rhel
 right ring rise risk risks
 rmdir rmgr
@@ -188,9 +188,9 @@ small smaller smbd
 snapshot snapshots snat snmp snooping snowball
 socket socketdir sockets softdog software sole solicit some something soon sooner sorry sort sorting sorts source sourcefile sources
 space spaces span spare spcname spec special specific specified specifies specify speeds spelling spki split splits splunk spoofing spool spooler sport spreadsheet
-sshpass sslcert sslkey sslmode sslnegotiation sslrootcert
+sshpass sslcert sslcrl sslkey sslmode sslnegotiation sslrootcert
 stable stage staged staging stale stall stalled standard standby standbys standing stanza start startable started starting starts starttls startup starved stat state statement statements static statically stats status stay stays stdbuf stderr stdin stdio stdout steady steering stem step steps sticky still stolen stonith stop stopped stopping stops stopwords storage store stored stores storm straight stranger stray stream streamed streaming strict stricter string structure stuck style
-subdirectory subject subname subnet subnets subscribers subscription subscriptions succeed succeeded succeeds success successes such sudo suffix suggests suit suitable suits summary sunday superblock superseded supersedes superuser supervisor support supported supports sure survive survived suse suspect suspend suspended suspending
+subdirectory subject subname subnet subnets subscribers subscription subscriptions succeed succeeded succeeds success successes such sudo suffix suggests suit suitable summary sunday superblock superseded supersedes superuser supervisor support supported supports sure survive survived suse suspect suspend suspended suspending
 swap swapoff swapped swapping switch switched switches switching switchover
 symbolic symhash symmetric symmetrical sync synced synchronization synchronize synchronized synchronous synonym synonyms syntax sysconfig sysctl syslog system systemctl systemd
 table tables tablespace tablespaces tabs tags tail take taken takeover takeovers takes taking target targets task tasks
@@ -199,7 +199,7 @@ than that their theirs them then there thesaurus these they third this thorough 
 tick ticket tied tier tiers ties time timed timedatectl timeline timeout timeouts timer timers times timestamp timestamps timezone timing title
 tmpfs tmplname
 today together token tokens told tolerance tone took tool tools topic torn total touch toward
-traceback track tracking traffic transaction transactions transient transition transport treat treats trial tried trigger triggers trimmed trips tripwire troubles troubleshooting trpc true truncate truncated trust trusted trusts truth trying
+traceback track tracking traffic transaction transactions transient transition transport treat treats trial tried tries trigger triggers trimmed trips tripwire troubles troubleshooting trpc true truncate truncated trust trusted trusts truth trying
 tuesday tunnel tunneling tunnels turn turned turning turns
 twice
 type typeof types typographic
@@ -207,7 +207,7 @@ ubuntu
 uevent
 umask umount
 unable unaccent unaccepted uname unanswered unasked unassigned unattended unavailable unblock unblocked unchanged unchecked unclean unclear unconfigured unconfirmed uncordon undefined under underlying underscore underscores understand undo undoes undoing undone undrain unencrypted unescape unexpected unexpectedly unfence unfenced unfencing unfinished unhandled unhealthy unheard unicast unidentified unified unimplemented uninstall uninstalled uniq unique unit units unix unjudged unknown unless unlike unlisted unlogged unmanaged unmark unmask unmatched unmount unmounted unnoticed unowned unpause unplugged unprobed unpromoted unprotected unproven unquoted unreachable unreached unreadable unready unreliable unreported unresolved unsafe unscoped unseen unsettled unstandby unsupported unsure untested until untouched untracked untried untrusted unusable unused unverified
-update updated updates updating upgrade upgraded upstream uptime
+update updated updates updating upgrade upgraded upper upstream uptime
 usable usage used usename user useradd usermod username users uses using usual
 uthreshold utilization
 valid validate validated validation validations value values variable variants

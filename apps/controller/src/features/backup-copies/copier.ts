@@ -78,7 +78,8 @@ export class Copier {
       lackingMs: this.#lackingMs,
       cannotBackUp: this.#cannotBackUp,
     });
-    this.#running ??= this.#renew(chooseHolders(holders))
+    if (this.#running !== null) return;
+    this.#running = this.#renew(chooseHolders(holders))
       .catch((error: unknown) => failures.report("copy its backup to the nodes", error))
       .finally(() => (this.#running = null));
   }

@@ -72,7 +72,7 @@ async function ended(child: ChildProcess): Promise<{ code: number | null; out: s
 }
 
 const server = (dataDir: string, ...words: string[]) =>
-  ended(spawn(process.execPath, [cli, ...["server", "--config", "/dev/null", "--data", dataDir, ...words]]));
+  ended(spawn(process.execPath, [cli, "server", "--config", "/dev/null", "--data", dataDir, ...words]));
 
 async function enroll(node: string, machineId = createHash("md5").update(node).digest("hex")): Promise<void> {
   mkdirSync(join(work, node, "etc"), { recursive: true });
@@ -123,7 +123,7 @@ beforeAll(async () => {
 });
 
 afterAll(async () => {
-  await Promise.all(agents.map((agent) => agent.kill("SIGKILL") && once(agent, "exit")));
+  await Promise.all(agents.filter((agent) => agent.kill("SIGKILL")).map((agent) => once(agent, "exit")));
   await rig.controller.stop();
   rmSync(work, { recursive: true, force: true });
 });

@@ -213,7 +213,7 @@ export class ClusterSecrets {
       const { authority, certificates } = await this.#authority(use);
       let own = getOwn(certificates, owner);
       if (own === undefined || expiresSoon(own, now)) {
-        own = await makeCertificate(authority, subject, now, validityOf(use));
+        own = await makeCertificate(authority, subject, { now, validity: validityOf(use) });
         this.#stored[use] = { authority, certificates: { ...certificates, [owner]: own } };
         await this.#save();
       }
@@ -226,7 +226,8 @@ export class ClusterSecrets {
     const [now, stored] = [this.#nowMs(), this.#stored[use]];
     const present = stored && expiryOf(stored.authority) !== null ? stored : undefined;
     if (present && !expiresSoon(present.authority, now)) return present;
-    const authority = await makeAuthority(now, present?.authority, authorityNames[use], validityOf(use));
+    const term = { now, validity: validityOf(use) };
+    const authority = await makeAuthority(authorityNames[use], term, present?.authority);
     const made = { authority, certificates: present?.certificates ?? {} };
     this.#stored[use] = made;
     await this.#save();

@@ -17,6 +17,12 @@ export interface KeyedCertificate {
 
 type Validity = Record<"notBefore" | "notAfter", Date>;
 
+/** Without `validity`, a certificate has the usual lifetime from `now`. */
+interface Term {
+  now: number;
+  validity: Validity | undefined;
+}
+
 export interface Subject {
   name: string;
   hostNames?: readonly string[];
@@ -41,10 +47,9 @@ const algorithm = {
 
 /** A renewed CA keeps the key and name of the `former` one, so that nodes with either of them trust each other. */
 export async function makeAuthority(
-  now: number,
+  name: string,
+  { now, validity = lifetime(now) }: Term,
   former?: KeyedCertificate,
-  name: string = "Bulkhead witness CA",
-  validity: Validity = lifetime(now),
 ): Promise<KeyedCertificate> {
   const keys = former ? await keysOf(former) : await makeKeys();
   const cert = await x509.X509CertificateGenerator.createSelfSigned({
@@ -66,8 +71,7 @@ export async function makeAuthority(
 export async function makeCertificate(
   authority: KeyedCertificate,
   { name, hostNames = [], addresses }: Subject,
-  now: number,
-  validity?: Validity,
+  { now, validity }: Term,
 ): Promise<KeyedCertificate> {
   const keys = await makeKeys();
   const issuer = new x509.X509Certificate(authority.cert);

@@ -5,9 +5,9 @@ import { join } from "node:path";
 import { serverCertificateFile } from "@bulkhead/core/mscs";
 import type { BundleSecrets } from "@bulkhead/protocol";
 import { writeIfChanged } from "@bulkhead/runtime";
-import type { PairDatabase } from "../server/database.ts";
-import { type Machine, writePrivate } from "../server/machine.ts";
-import { literal } from "../server/psql.ts";
+import type { PairDatabase } from "./database.ts";
+import { type Machine, writePrivate } from "./machine.ts";
+import { literal } from "./psql.ts";
 
 const digest = (text: string): string => hash("sha256", text).slice(0, 12);
 
