@@ -57,7 +57,7 @@ it.each([1, 2])("has only whole copies after random broken transfers, with seed 
     else if (die % 8 === 3)
       await ask({ step: "begin", bytes: 1 }).then(() => ask({ step: "append", data: btoa("cut") }));
     else {
-      expect(await send(takenAt, parts, { replaces: die < 128 ? last : null)).toContain(takenAt });
+      expect(await send(takenAt, parts, { replaces: die < 128 ? last : null })).toContain(takenAt);
       last = takenAt;
     }
     if (last !== takenAt) expect((await ask({ step: "list" })).data).toEqual(before);
