@@ -84,7 +84,7 @@ export async function runPlan(
   return finished;
 }
 
-/** A script cannot be asked, so it needs --yes for a removal. */
+/** A script cannot be asked, so it needs --yes for a removal, and to undo the work of others. */
 async function confirmRisks(plan: PlanView): Promise<void> {
   const risks = riskToConfirm(plan);
   if (risks === null) return;
@@ -94,11 +94,21 @@ async function confirmRisks(plan: PlanView): Promise<void> {
     throw new Failure(
       `Nothing was applied, because the plan removes ${removalNames(plan.report)}.\n  ${howToFix} If you want that, run the command again with --yes.`,
     );
+  else if (othersUndone(plan).length > 0)
+    throw new Failure(
+      `Nothing was applied, because the plan undoes what ${formatList(othersUndone(plan))} deployed.\n  ${howToFix} To keep both changes, use "bulkhead apply --merge". To undo theirs, add --yes.`,
+    );
 }
 
-/** Describes what needs confirmation, or returns null. Reverting your own change needs none. */
-function riskToConfirm({ report, takesBack, createdBy }: PlanView): string | null {
-  const others = takesBack?.by.filter((name) => name !== createdBy) ?? [];
+/** Reverting your own change needs no confirmation. */
+function othersUndone({ takesBack, createdBy }: PlanView): string[] {
+  return takesBack?.by.filter((name) => name !== createdBy) ?? [];
+}
+
+/** Describes what needs confirmation, or returns null. */
+function riskToConfirm(plan: PlanView): string | null {
+  const { report } = plan;
+  const others = othersUndone(plan);
   // A plan without changes is an intended retry.
   const alsoRetries =
     Boolean(report.plan?.changes.length) && report.refusals.some(({ rule }) => rule === "B-retry");

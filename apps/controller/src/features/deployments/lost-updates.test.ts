@@ -88,17 +88,21 @@ it("restore redeploys a revision with the usual checks", async () => {
   });
 });
 
-it("asks for confirmation at a terminal before undoing another user's deployment", async () => {
+it("needs a confirmation, with or without a terminal, before undoing another user's deployment", async () => {
   const { data } = await story.rig.mutate<Outputs["tokens"]["create"]>("tokens.create", { name: "anna" });
   const tokenFile = join(story.rig.dataDir, "anna");
   await writeFile(tokenFile, data.token);
-  await bulkhead(["apply", "-f", "-", "--no-wait", "--token-file", tokenFile], theirs);
+  await bulkhead(["apply", "-f", "-", "--no-wait", "--yes", "--token-file", tokenFile], theirs);
   const file = join(story.rig.dataDir, "mine.yaml");
   await writeFile(file, mine);
   const { code, out } = await atTerminal(["apply", "-f", file], "no\n");
   expect({ code, out }).toEqual({
     code: 1,
     out: expect.stringMatching(/Type yes to undo what .*anna deployed:/),
+  });
+  expect(await bulkhead(["apply", "-f", file])).toMatchObject({
+    code: 1,
+    err: expect.stringMatching(/undoes what .*anna deployed[^]*--merge[^]*--yes/),
   });
   expect((await current()).yaml).toBe(theirs);
 });
