@@ -364,7 +364,7 @@ describe("a failed installation leaves nothing behind and prints a fix:", () => 
   });
 
   it("a missing or outdated Node.js", async () => {
-    expectNothing(await install({ BULKHEAD_NODE: "/bin/true1" }), /is not Node\.js 22\.18/);
+    expectNothing(await install({ BULKHEAD_NODE: "/bin/true1" }), /is not Node\.js 26/);
   });
 
   it.each([0.3, 0.6, 0.95])("a script truncated at %d of its length", async (part) => {
