@@ -77,9 +77,9 @@ export interface TestHost {
 }
 
 export class TestCluster {
-  /** The most recent health check run by any host. */
   /** The interfaces on which the host has asked for LRO to be off, with null for none. */
   offloadUses: (string | null)[] = [];
+  /** The most recent health check run by any host. */
   lastCheck: Parameters<WlbsDependencies["runCheck"]>[0] | null = null;
   /** The machines that the hosts see besides each other. */
   neighbors: Neighbors | null = null;
