@@ -161,7 +161,7 @@ it("a receiver knows within five minutes that the controller's machine has died"
   expect(await receiverState()).toBe("up");
   await lab({ verb: "kill", node: controller });
   await expect.poll(receiverState, { timeout: 300_000, interval: 2_000 }).toBe("down");
-  await servedBy(front);
+  await sh("client", `curl -fsSk --resolve shop.example.org:443:${vip} https://shop.example.org/`);
   expect(await asApplication("INSERT INTO orders DEFAULT VALUES RETURNING id")).toBe("1");
 });
 
