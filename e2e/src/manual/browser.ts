@@ -42,5 +42,7 @@ export async function screenshot(
   await expect(page.getByRole("main")).toContainText(text, { timeout: 30_000 });
   const placeholders = page.getByRole("status").filter({ hasText: /^Loading/ });
   await expect(placeholders).toHaveCount(0, { timeout: 30_000 });
+  // The buttons of a fix load later, into a reserved place.
+  await expect(page.locator("main .min-h-7:empty")).toHaveCount(0, { timeout: 30_000 });
   if (isRenewing) await page.screenshot({ path: join(checkout, file), animations: "disabled" });
 }
