@@ -85,7 +85,11 @@ describe("the site", () => {
     const exported = await runLocally("bulkhead export | tee exported.yaml");
     expect(exported).toMatch(/heartbeat: metal .*tokenMs: 1000 /s);
     const unchanged = JSON.parse(await runLocally("bulkhead --json plan -f exported.yaml"));
-    expect(unchanged.report.plan.changes).toEqual([]);
+    // Only the two updated agents get something.
+    expect(unchanged.report.plan.changes).toMatchObject([
+      { lines: [expect.stringContaining("gets the fleet's certificate")] },
+      { node: "web-1", lines: [expect.stringContaining("root.crt")] },
+    ]);
     const plan = await runLocally("bulkhead plan -f my-fleet.yaml");
     console.log(plan);
     expect(plan).toMatch(/125 ms x 4.* (to|→) 250 ms x 8/);
