@@ -85,9 +85,8 @@ describe("the site", () => {
     const exported = await runLocally("bulkhead export | tee exported.yaml");
     expect(exported).toMatch(/heartbeat: metal .*tokenMs: 1000 /s);
     const unchanged = JSON.parse(await runLocally("bulkhead --json plan -f exported.yaml"));
-    // Only the two updated agents get something.
+    // The pair gets its certificate only once both agents are updated.
     expect(unchanged.report.plan.changes).toMatchObject([
-      { lines: [expect.stringContaining("gets the fleet's certificate")] },
       { node: "web-1", lines: [expect.stringContaining("root.crt")] },
     ]);
     const plan = await runLocally("bulkhead plan -f my-fleet.yaml");

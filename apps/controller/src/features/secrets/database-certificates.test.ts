@@ -56,6 +56,11 @@ it("sends an agent of 0.6.0 nothing that it would refuse", async () => {
   expect(await uri()).not.toContain("sslmode");
 });
 
+it("gives a pair no certificate while one of its agents is older", async () => {
+  await reconnect(["db-1"], 2);
+  expect(await planned()).toEqual([]);
+});
+
 it("plans them for each updated agent, and prints a verifying string once all have them", async () => {
   await reconnect(["db-1", "db-2", "web-1", "witness-1"], 2);
   expect(await planned()).toEqual([

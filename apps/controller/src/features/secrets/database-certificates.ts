@@ -42,9 +42,16 @@ export function databaseTlsFor(
   policies: Policies,
   node: string,
 ): DatabaseTlsOrder | null {
-  const entry = live.get(node);
-  const canRead = entry?.online ? entry.agentLevel >= 2 : clusterSecrets.sentDatabaseTls(node) !== null;
-  return canRead ? orderFor(policies, node) : null;
+  const hasIt = (name: string): boolean => clusterSecrets.sentDatabaseTls(name) !== null;
+  const canRead = (name: string): boolean => {
+    const entry = live.get(name);
+    return entry?.online ? entry.agentLevel >= 2 : hasIt(name);
+  };
+  const [order, policy] = [orderFor(policies, node), getOwn(policies, node)];
+  // A pair changes over together. Otherwise a failover would present its clients with a certificate from another CA.
+  const isChangeover = order?.subject && policy?.service === "mscs" && !hasIt(node);
+  const readers = isChangeover ? policy.mscs.nodes.map((member) => member.node) : [node];
+  return readers.every(canRead) ? order : null;
 }
 
 /** A new bundle would bring the node a certificate that it lacks. */
