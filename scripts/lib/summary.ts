@@ -64,7 +64,7 @@ function consoleRows({ url, setupUrl }: ControllerInfo, options: StartOptions): 
   return [...rows, ...networkRows(url, options)];
 }
 
-/** What a user must know about a controller that is reachable over the network. The controller decides whether it serves TLS. */
+/** The notice about a controller that is reachable over the network. The controller decides whether it serves TLS. */
 function networkRows(url: string, { host, publicUrl, data }: StartOptions): Row[] {
   const authority = path.join(data, "secrets/tls/authority.crt");
   if (url.startsWith("https:"))

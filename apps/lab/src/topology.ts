@@ -107,7 +107,7 @@ const web = (index: number): NodeSpec => ({
   disks: [],
 });
 
-/** As on new machines, both nodes of a replicated pair have a cluster, and at most the first has data. */
+/** Both nodes of a replicated pair get a database cluster, as on new machines. Only the first can contain data. */
 const ownDisk = (index: number, pair: PairNumber, pairs: PairChoice): DiskSpec => ({
   name: `db-${index}`,
   pair,

@@ -1,4 +1,4 @@
-/** What the fleet's certificates protect, as a client and the network see it. */
+/** Checks from a client and from the network that the fleet's certificates protect a database. */
 import { expect } from "vitest";
 import { inNode } from "../system.ts";
 import { patience, protectedPair, sh, sql } from "./pair.ts";

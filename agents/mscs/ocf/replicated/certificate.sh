@@ -52,6 +52,7 @@ prove_certificate() {
     as_user "$programs/pg_isready" -q -t 2 -d "host=$pair hostaddr=127.0.0.1 port=$OCF_RESKEY_port dbname=postgres $verification"
     [ $? -le 1 ] || digests=-
   fi
+  # `remember` reports a full file system, and the next check tries again.
   remember served "$digests" || :
 }
 

@@ -37,7 +37,7 @@ const wholeWordBelow = 8;
 /** Pacemaker truncates long messages, so a prefix of this length also counts as a match. */
 export const prefixMatchLength = 12;
 
-/** Who wrote a text. Bulkhead's sentences can still quote a program or a user. */
+/** The author of a text. Bulkhead's sentences can still quote a program or a user. */
 export type Author = "bulkhead" | "other";
 
 /**

@@ -36,7 +36,7 @@ function orderFor(policies: Policies, node: string): DatabaseTlsOrder | null {
   };
 }
 
-/** What the node's next bundle has. An agent before level 2 would refuse it, and the level of an offline one is not known. */
+/** The certificates for the node's next bundle. Agents before level 2 refuse them, and an offline agent's level is unknown. */
 export function databaseTlsFor(
   { live, clusterSecrets }: CertificateSources,
   policies: Policies,

@@ -1,4 +1,4 @@
-/** What the fleet's certificate for a pair's databases names, and where machines keep it. */
+/** The names in a pair's database certificate, and the paths of its files. */
 import { declaredDirectory } from "../backups/managed.ts";
 import type { MscsPolicy } from "../types.ts";
 import { declaredDatabases } from "./declared.ts";

@@ -109,7 +109,7 @@ export function nextChecksumStep(facts: ChecksumFacts, progress: ChecksumProgres
   return obstacle ? wait(say("cannot-move", id, node, obstacle)) : { kind: "move", to: node };
 }
 
-/** What must be stored before `step` is carried out. */
+/** The progress to store before `step` is carried out. */
 export function advanceChecksums(
   { attempts, hasMoved }: ChecksumProgress,
   { primary }: ChecksumFacts,
