@@ -24,12 +24,16 @@ const done = expect.objectContaining({ state: "done" }) as TaskState;
 function useSite() {
   const site = new Site({ hasOwnDisks: true });
   let suffix = 0;
-  const backUp = (adopts = false) => site.keeper.finish({ kind: "back-up", stanza, adopts });
+  /** pgBackRest records whole seconds, so a backup restores only times from the next full second on (`usableFrom`). */
+  async function backUp(adopts = false) {
+    const result = await site.keeper.finish({ kind: "back-up", stanza, adopts });
+    await sleep(1_001 - (Date.now() % 1_000));
+    return result;
+  }
   beforeAll(async () => {
     await site.start();
     await site.sql("CREATE TABLE orders (name text)");
     expect(await backUp()).toEqual(done);
-    await sleep(1_000);
   }, 240_000);
   afterAll(() => site.close());
   return {
@@ -255,7 +259,6 @@ describe.skipIf(!canRunBackups)("the backups", { timeout: 400_000 }, () => {
   });
 
   it("take on a database that has moved in, and still restore the former one", async () => {
-    await sleep(1_000);
     const before = await insert("b");
     await site.mark();
     await site.control("stop");
