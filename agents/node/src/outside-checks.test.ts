@@ -1,7 +1,7 @@
 /** Outside checks against real servers on loopback. */
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer as createHttpServer } from "node:http";
 import { createServer as createHttpsServer } from "node:https";
 import { type AddressInfo, createServer, type Server } from "node:net";
@@ -117,6 +117,30 @@ it("gives up on a login that gets no answer", async () => {
     outcome: "failed",
     text: "no response within 100 ms",
   });
+});
+
+it("does not give its password to a server that asks for it in clear text", async () => {
+  const passwordDirectory = mkdtempSync(join(tmpdir(), "bulkhead-passwords-"));
+  onTestFinished(() => rmSync(passwordDirectory, { recursive: true }));
+  writeFileSync(join(passwordDirectory, "shop"), "the-password\n");
+  const [sslRequest, clearTextPassword] = ["0000000804d2162f", "520000000800000003"];
+  const ended = Promise.withResolvers<string>();
+  const server = createServer((socket) => {
+    let received = "";
+    socket.on("error", () => {});
+    socket.on("data", (data) => {
+      if (data.toString("hex") === sslRequest) return void socket.end("N");
+      if (received === "") socket.write(clearTextPassword, "hex");
+      received += String(data);
+    });
+    socket.on("close", () => received !== "" && ended.resolve(received));
+  });
+  const request = { kind: "postgresql", user: "shop", database: "shop", passwordFile: "shop" };
+  expect(await check({ port: await listen(server), request }, { passwordDirectory })).toMatchObject({
+    outcome: "skipped",
+    text: expect.stringContaining("scram-sha-256"),
+  });
+  expect(await ended.promise).not.toContain("the-password");
 });
 
 it.each(["../agent.env", "/etc/hostname", ".hidden"])(

@@ -64,7 +64,10 @@ export interface ForeignPairRow {
 
 export interface MscsContext {
   /** Moves a group and waits until it is online. A null `to` means the other node. */
-  move(actor: Actor, input: { cluster: string; group: string; to: string | null }): Promise<CommandOutcome>;
+  move(
+    actor: Actor,
+    input: { cluster: string; group: string; to: string | null; confirm?: boolean },
+  ): Promise<CommandOutcome>;
   /**
    * Sends a command to the pair and returns the operation as it starts; progress is in the snapshot. The start and the result are
    * audited. Refused with `B-confirm` if the command would stop a group and `confirm` is false.

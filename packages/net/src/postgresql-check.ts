@@ -10,7 +10,9 @@ export interface Login {
   password: string;
 }
 
-/** Never rejects. Like `psql`, it prefers TLS, and does not verify the certificate. */
+class ClearTextError extends Error {}
+
+/** Never rejects. Like `psql`, it prefers TLS, and does not verify the certificate. So it never sends the password itself. */
 export async function checkPostgresql(target: CheckTarget, login: Login): Promise<CheckOutcome> {
   const signal = AbortSignal.timeout(target.timeoutMs);
   try {
@@ -22,6 +24,8 @@ export async function checkPostgresql(target: CheckTarget, login: Login): Promis
     });
     return { ok: true, text: "login accepted", refused: false };
   } catch (error) {
+    if (error instanceof ClearTextError)
+      return { ok: false, text: error.message, refused: false, isUnasked: true };
     return signal.aborted ? timedOut(target.timeoutMs) : failureOf(error, target.timeoutMs);
   }
 }
@@ -46,6 +50,11 @@ async function query(
     stream: () => socket,
   });
   client.on("error", () => undefined);
+  client.connection.prependListener("authenticationCleartextPassword", () =>
+    socket.destroy(
+      new ClearTextError("the server asks for the password in clear text; use scram-sha-256 for this user"),
+    ),
+  );
   try {
     await client.connect();
     await client.query("SELECT 1");

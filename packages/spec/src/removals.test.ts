@@ -65,6 +65,8 @@ function removals(from: string | RegExp, to: string) {
 it.each([
   [/ +backup:.*\n/, "", ['"backup" from data/sql']],
   ["secret:key", "secret:other", ["the backup key of data/sql"]],
+  ["keepDays: 30", "keepDays: 30, stanza: other", ["the earlier backups of data/sql"]],
+  ["keepDays: 30", "keepDays: 30, directory: /srv/other", ["the earlier backups of data/sql"]],
   [/ +clients:.*\n/, "", ['"clients" from data/sql/db']],
   ["10.78.0.0/24", "10.79.0.0/24", ['a part of "clients" from data/sql/db']],
   [/ +tlsCaFile:.*\n/, "", ['"tlsCaFile" from data/sql/db']],

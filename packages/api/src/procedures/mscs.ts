@@ -35,6 +35,8 @@ const move = z.object({
   group: nameInput,
   /** Null means the node that does not own the group. */
   to: nameInput.nullable().default(null),
+  /** Needed if the move loses something, such as the rows of unlogged tables. */
+  confirm: z.boolean().default(false),
 });
 
 const question = z.discriminatedUnion("kind", [

@@ -22,8 +22,8 @@ import { droppedFields } from "./changes/dropped-fields.ts";
 import { maskedChanges } from "./changes/masked-changes.ts";
 import { removalsBetween } from "./changes/removals.ts";
 import { checkAddressConflicts } from "./checks/address-conflicts.ts";
-import { checkBackupKeys, replacedBackupKeys } from "./checks/backup-checks.ts";
-import { checkClusterWideChanges, checkR32 } from "./checks/change-checks.ts";
+import { abandonedBackups, checkBackupKeys } from "./checks/backup-checks.ts";
+import { checkClusterWideChanges, checkR32, interruptedClusters } from "./checks/change-checks.ts";
 import { checkPlacement, isBlocking } from "./checks/guard.ts";
 import { checkKeepalived, withoutKeepalivedVips } from "./checks/keepalived-checks.ts";
 import { checkPairRenames } from "./checks/pair-renames.ts";
@@ -172,7 +172,8 @@ function buildPlan(input: PlanInput, keys: readonly ClusterKey[], warnings: read
     ...removalsBetween(before, policies),
     ...droppedFields(deployed ?? nothingDeployed.intent, intent),
     ...endedProtections(before, policies),
-    ...replacedBackupKeys(before, policies),
+    ...abandonedBackups(before, policies),
+    ...interruptedClusters(before, policies),
   ].map(render);
   const summary =
     changes.length === 0 && deployed && !hasSameServiceSettings(deployed, intent)

@@ -101,7 +101,7 @@ export interface Removal {
 }
 
 export interface Plan {
-  /** The hash (hex SHA-256) of the previous plan. The caller computes hashes, since core has no cryptography. */
+  /** The hash (64 hex digits) of the previous plan. The caller computes hashes, since core has no cryptography. */
   parent: string | null;
   intent: Intent;
   /** By node name. Contains only what the nodes need. */

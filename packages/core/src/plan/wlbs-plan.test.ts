@@ -182,7 +182,11 @@ describe("a change to a WLBS cluster", () => {
 
   it("warns about settings that all hosts must agree on, and explains the effect", () => {
     const before = planOf(same);
-    const { refusals } = planned((web) => (web.vips = ["10.77.0.102/24"]), before);
+    const { refusals, endings } = planned((web) => (web.vips = ["10.77.0.102/24"]), before);
+    expect(endings?.map(({ what }) => what)).toContain("the current heartbeat group of web");
+    expect(planned((web) => (web.mode = "unicast"), before).endings).toMatchObject([
+      { what: "the current MAC address of web" },
+    ]);
     expect(refusals).toMatchObject([{ rule: "B-cluster-move", severity: "warn" }]);
     expect(refusals[0]?.message).toContain("cluster MAC changes from 03:bf:0a:4d:00:64 to 03:bf:0a:4d:00:66");
     expect(refusals[0]?.message).toContain(

@@ -16,7 +16,7 @@ import type { Session } from "../../session.ts";
 import { writeLine } from "../../terminal.ts";
 import { backupKeyFor, secretsOfKey, showKey } from "./backup-key.ts";
 import { type Database, findDatabase, idOf, targetOf } from "./find.ts";
-import { askUnless, confirmLoss, reportJob } from "./job.ts";
+import { askUnless, reportJob } from "./job.ts";
 import { followFirstBackup } from "./waiting.ts";
 
 export interface BackupOptions {
@@ -105,10 +105,8 @@ async function changeStanza(
     base: current.planHash,
     secrets: [],
     yes,
-    confirm: () =>
-      confirmLoss(yes, [
-        `${idOf(database)} can then be restored only from the backups in the stanza ${stanza}.`,
-      ]),
+    // The plan lists the earlier backups as a removal, which has its own question.
+    confirm: () => Promise.resolve(),
   });
   await reportSetup(session, database, { deployment });
 }

@@ -206,7 +206,12 @@ describe("backup", () => {
 
   it("changes the stanza, and says at once if that one has another database", async () => {
     views({ backup: managed }, { backup: { ...managed, obstacle: "It has another database." } });
-    expect((await bulkhead("database backup sql --stanza moved")).err).toContain("add --yes");
+    const endings = [{ what: "the earlier backups of data/sql", text: "they move" }];
+    answers["plans.create"] = () => ({
+      problems: [],
+      report: { plan: { changes: [] }, refusals: [], endings },
+    });
+    expect((await bulkhead("database backup sql --stanza moved")).err).toContain("with --yes");
     expect(sent("deployments.start")).toEqual([]);
     const { code, err } = await bulkhead("database backup sql --stanza moved --yes");
     expect([code, err]).toEqual([1, expect.stringContaining("none is taken. It has another database.")]);

@@ -74,6 +74,8 @@ function CommandForm({ cluster, action, onStart, onClose }: CommandFormProps) {
   // The other dialogs say this themselves.
   const enabled = command.isIdle && (isMove || order.verb === "evict" || order.verb === "rebuild");
   const warnings = useQuery(trpc.mscs.warnings.queryOptions(request, { enabled, gcTime: 0 }));
+  // The button confirms the warnings that stand above it.
+  const confirm = action.confirm || Boolean(warnings.data?.length);
   const { kind, name } = order.object;
   const moved = (kind === "resource" ? name.split("/", 1) : action.groups).map((group) =>
     serviceId(action.cluster, group),
@@ -98,11 +100,11 @@ function CommandForm({ cluster, action, onStart, onClose }: CommandFormProps) {
     <ActionForm
       lines={lines}
       typed={action.typed}
-      shell={mscsCommandLine(action.cluster, { ...order, longTransactions }, action.confirm)}
+      shell={mscsCommandLine(action.cluster, { ...order, longTransactions }, confirm)}
       button={action.button}
       waiting="Sending"
       command={command}
-      onSend={() => command.mutate({ ...request, longTransactions })}
+      onSend={() => command.mutate({ ...request, confirm, longTransactions })}
       onClose={onClose}
     >
       <ErrorNotice error={warnings.error} />

@@ -1,6 +1,7 @@
 /** Commands to pairs: routing, confirmation, and their results in the snapshot and the audit log. */
 import type { MscsStatus, PairCommand, PairOperation } from "@bulkhead/core/mscs";
 import { samplePairStatus, sampleView } from "@bulkhead/core/mscs/testing/sample";
+import { samplePostgres } from "@bulkhead/core/mscs/testing/sample-facts";
 import { beforeAll, beforeEach, describe, expect, it } from "vitest";
 import type { Command, FakeAgent } from "../../testing/fake-agent.ts";
 import { losePower } from "../../testing/power-loss.ts";
@@ -97,6 +98,32 @@ describe("an order", () => {
     expect(moved).toMatchObject({ code: "ok", status: 1000, message: there.message });
     expect(lastOf(moved.node)).toMatchObject({ verb: "mscs.order", args: { wait: "true" } });
     expect(await move("mail")).toMatchObject({ node: "data", code: "not-found" });
+  });
+
+  it("whose move would break something needs a confirmation, by either route", async () => {
+    const readinessOf = (isPrimary: boolean, glibc: string) => ({
+      readiness: {
+        lacks: [],
+        services: [],
+        mentions: [],
+        postgres: [{ ...samplePostgres, isPrimary, versions: { glibc } }],
+      },
+    });
+    report("db-1", readinessOf(true, "2.36"));
+    report("db-2", readinessOf(false, "2.41"));
+    const request = { cluster: "data", order: { verb: "move", object: group } };
+    await eventually(async () =>
+      expect((await story.rig.query<string[]>("mscs.warnings", request)).data.join()).toContain("glibc"),
+    );
+    const sent = () => ordersOf("db-1") + ordersOf("db-2");
+    const before = sent();
+    expect(await order({})).toMatchObject({ status: 409, refusals: [{ rule: "B-confirm" }] });
+    const { data } = await story.rig.mutate("mscs.move", { cluster: "data", group: "sql" });
+    expect(data).toMatchObject({ code: "refused", refusal: { reason: expect.stringContaining("glibc") } });
+    expect(sent()).toBe(before);
+    expect((await order({}, true)).data.state).toBe("running");
+    for (const name of ["db-1", "db-2"]) report(name, {});
+    await eventually(async () => expect((await story.rig.query("mscs.warnings", request)).data).toEqual([]));
   });
 
   it("that a node refuses is refused with its rule, and both are in the log", async () => {

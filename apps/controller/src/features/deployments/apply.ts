@@ -3,7 +3,7 @@
  * activates the plan and stores the signed bundles, the job and the audit event. The job sends the bundles.
  */
 
-import { type KeyObject, randomUUID } from "node:crypto";
+import { randomUUID } from "node:crypto";
 import type { Actor, OverridableRule } from "@bulkhead/api";
 import { summarizeChanges } from "@bulkhead/core/deployments";
 import { getOwn, type Refusal } from "@bulkhead/core/fleet";
@@ -23,7 +23,7 @@ import { makeBundle } from "./bundles.ts";
 import { planHash } from "./planning/make-plan.ts";
 import { clockRefusals } from "./planning/new-pairs.ts";
 import { pairsToValidate, reportFor } from "./planning/plan-validations.ts";
-import { deployedFiles, type Planner, planIntent, removalsDetail } from "./planning/plans.ts";
+import { deployedFiles, keyedHash, type Planner, planIntent, removalsDetail } from "./planning/plans.ts";
 import { readFleet } from "./planning/read-fleet.ts";
 import { rebasePlan } from "./rebase.ts";
 import { recipientsOf, type Scope } from "./recipients.ts";
@@ -40,7 +40,6 @@ import { type Restoration, type StoredRollout, storeRollout } from "./rollout-jo
 export interface Applier extends Planner {
   db: Planner["db"] & Pick<Db, "audit">;
   clusterSecrets: ClusterSecrets;
-  signingKey: KeyObject;
   /** Serializes building bundles and starting their rollouts. See `bundlesFor`. */
   bundleMutex: SerialQueue;
 }
@@ -168,13 +167,14 @@ async function checkRequest(
   const scope = scopeOf(row, order);
   const again = await planIntent(applier, parsed.intent, { actor, override, scope, earlier, keepsSecrets });
   if (!again.report.plan) return { refusals: again.report.refusals };
-  if (again.hash !== row.hash && planHash(wordedLike(again.report.plan, plan)) !== row.hash)
+  const isSame = keyedHash(applier, again.hash ?? "") === row.hash;
+  if (!isSame && planHash(wordedLike(again.report.plan, plan)) !== planHash(plan))
     return { refusals: [planStale(row.id, "inputs")] };
   const refusals = clockRefusals(plan, applier.live);
   return refusals.length > 0 ? { refusals } : { row, plan, scope };
 }
 
-/** A plan's hash covers its sentences, but a stored plan must stay valid if an upgrade rewords them. */
+/** A plan's hash covers its sentences, but a stored plan must stay valid if an upgrade rewords them or hashes differently. */
 function wordedLike(plan: Plan, stored: Plan): Plan {
   const changes = plan.changes.map((change, at) => ({ ...change, lines: stored.changes[at]?.lines ?? [] }));
   return { ...plan, changes };

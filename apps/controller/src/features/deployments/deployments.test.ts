@@ -130,6 +130,17 @@ describe("a deployment", () => {
     expect(Object.keys(story.agent("witness-1").secrets.at(-1) ?? {})).toEqual(["witnessTls"]);
   });
 
+  it("uses a hash that a viewer cannot compute from the plan and a guessed password", async () => {
+    const create = () =>
+      story.rig.mutate<{ id: string; hash: string }>("plans.create", {
+        yaml: fleetYaml({ groupIp: "10.77.0.58" }),
+      });
+    const [{ data }, again] = [await create(), await create()];
+    const row = await story.store(({ plans }) => plans.get(data.id));
+    expect(again.data.hash).toBe(data.hash);
+    expect(data.hash).not.toBe(planHash(row!.report.plan!));
+  });
+
   it("of a plan that an earlier version worded differently is accepted", async () => {
     const made = await story.rig.mutate<{ id: string }>("plans.create", {
       yaml: fleetYaml({ groupIp: "10.77.0.59" }),

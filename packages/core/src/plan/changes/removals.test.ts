@@ -75,7 +75,10 @@ describe("a plan that removes something", () => {
     [
       "a virtual IP",
       (web) => (web.vips = ["10.77.0.101/24"]),
-      ["virtual IP 10.77.0.100 leaves WLBS cluster web: it becomes unreachable"],
+      [
+        "virtual IP 10.77.0.100 leaves WLBS cluster web: it becomes unreachable",
+        expect.stringContaining("the current heartbeat group of web is replaced"),
+      ],
     ],
     [
       "a port rule",

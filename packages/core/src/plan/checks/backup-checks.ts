@@ -70,6 +70,12 @@ const say = defineMessages({
         "A repository opens only with the key that it was created with. With any other, archiving and backups fail.",
       fix: "Apply this only to correct a wrong key. For a new key, also set a new backup.stanza.",
     }),
+  "repository-removal": ({ cluster, group }: Repository): Removal => ({
+    object: { kind: "group", name: group },
+    cluster,
+    what: `the earlier backups of ${cluster}/${group}`,
+    text: `the backups of ${cluster}/${group} move to another stanza or place: the earlier ones stay where they are, but restores no longer use them`,
+  }),
   "key-removal": ({ cluster, group }: Repository): Removal => ({
     object: { kind: "group", name: group },
     cluster,
@@ -114,19 +120,30 @@ export function checkBackupKeys(before: Policies, after: Policies): RefusalMessa
   return withAnotherKey(before, after).map((one) => say("key-changes", one));
 }
 
-/** Only the admin knows whether the new key is the right one, so it must be confirmed like the end of the backups. */
-export function replacedBackupKeys(before: Policies, after: Policies): Message<Removal>[] {
-  return withAnotherKey(before, after).map((one) => say("key-removal", one));
+/** The backups that a plan puts out of reach. Only the admin knows whether a new key or place is the right one. */
+export function abandonedBackups(before: Policies, after: Policies): Message<Removal>[] {
+  const deployed = repositoriesIn(before);
+  const moved = repositoriesIn(after).filter((one) =>
+    deployed.some((old) => old.cluster === one.cluster && old.group === one.group && !isSamePlace(old, one)),
+  );
+  return [
+    ...withAnotherKey(before, after).map((one) => say("key-removal", one)),
+    ...moved.map((one) => say("repository-removal", one)),
+  ];
 }
 
 function withAnotherKey(before: Policies, after: Policies): Repository[] {
+  const deployed = repositoriesIn(before);
+  return repositoriesIn(after).filter((one) =>
+    deployed.some((old) => isSamePlace(old, one) && old.encryptionKey !== one.encryptionKey),
+  );
+}
+
+function isSamePlace(a: Repository, b: Repository): boolean {
   const place = ({ machine, s3, directory, stanza }: Repository): unknown[] => [
     s3 ? [s3.endpoint, s3.bucket] : machine.node,
     directory,
     stanza,
   ];
-  const deployed = repositoriesIn(before);
-  return repositoriesIn(after).filter((one) =>
-    deployed.some((old) => isSameJson(place(old), place(one)) && old.encryptionKey !== one.encryptionKey),
-  );
+  return isSameJson(place(a), place(b));
 }

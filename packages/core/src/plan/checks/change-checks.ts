@@ -1,13 +1,19 @@
 /** Checks that compare the new plan with the previous one: R32, and changes that affect a whole cluster. */
 
 import { fixWith } from "../../fixes/fix.ts";
-import { changedValue, defineMessages, isSameJson, shellWord } from "../../fleet/index.ts";
+import { changedValue, defineMessages, isSameJson, type Message, shellWord } from "../../fleet/index.ts";
 import { hasUnicastHeartbeats, type WlbsPolicy } from "../../wlbs/index.ts";
 import { clustersOf, type Policies } from "../clusters.ts";
 import { type RefusalMessage, refusal, warning } from "../refusals.ts";
-import type { Inventory } from "../types.ts";
+import type { Inventory, Removal } from "../types.ts";
 
 const groupText = (policy: WlbsPolicy) => `${policy.heartbeatGroup} port ${policy.heartbeatPort}`;
+
+interface ClusterMove {
+  old: WlbsPolicy;
+  policy: WlbsPolicy;
+  isGroupChanged: boolean;
+}
 
 const say = defineMessages({
   converging: (cluster: string) =>
@@ -16,7 +22,12 @@ const say = defineMessages({
       reason: "A change during convergence restarts it, so all hosts must converge first.",
       ...fixWith`Wait until "bulkhead wlbs query ${shellWord(cluster)}" shows converged. If it takes long, ${{ kind: "show", what: "heartbeats", name: cluster }} to see which host is holding up the others. In an emergency, override the rule in the console or with --override R32.`,
     }),
-  "cluster-moves": (old: WlbsPolicy, policy: WlbsPolicy, isGroupChanged: boolean) => {
+  "cluster-interrupted": ({ policy: { cluster }, isGroupChanged }: ClusterMove): Removal => {
+    const what = `the current ${isGroupChanged ? "heartbeat group" : "MAC address"} of ${cluster}`;
+    const text = `${what} is replaced: clients' connections can fail until every host and router has the change`;
+    return { object: { kind: "fleet", name: `${cluster}: delivery` }, cluster, what, text };
+  },
+  "cluster-moves": ({ old, policy, isGroupChanged }: ClusterMove) => {
     const delivery = [
       ...changedValue("mode", old.mode, policy.mode),
       ...changedValue("cluster MAC", old.clusterMac ?? "none", policy.clusterMac ?? "none"),
@@ -45,8 +56,17 @@ export function checkR32(before: Policies, after: Policies, { converging }: Inve
     .map((cluster) => say("converging", cluster));
 }
 
-/** Warns about changes to settings that all hosts, switches and routers must agree on, since hosts get them one at a time. */
 export function checkClusterWideChanges(before: Policies, after: Policies): RefusalMessage[] {
+  return clusterMoves(before, after).map((move) => say("cluster-moves", move));
+}
+
+/** These need a confirmation, as the end of a service does. */
+export function interruptedClusters(before: Policies, after: Policies): Message<Removal>[] {
+  return clusterMoves(before, after).map((move) => say("cluster-interrupted", move));
+}
+
+/** Changes to settings that all hosts, switches and routers must agree on, although hosts get them one at a time. */
+function clusterMoves(before: Policies, after: Policies): ClusterMove[] {
   const was = clustersOf(before);
   return [...clustersOf(after)].flatMap(([cluster, policy]) => {
     const old = was.get(cluster);
@@ -55,6 +75,6 @@ export function checkClusterWideChanges(before: Policies, after: Policies): Refu
     const isGroupChanged =
       ![old, policy].every(hasUnicastHeartbeats) && (differs("heartbeatGroup") || differs("heartbeatPort"));
     if (!isGroupChanged && !differs("mode") && !differs("clusterMac")) return [];
-    return say("cluster-moves", old, policy, isGroupChanged);
+    return { old, policy, isGroupChanged };
   });
 }

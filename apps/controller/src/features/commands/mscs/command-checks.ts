@@ -57,7 +57,11 @@ export function unconfirmed(
   const effect = confirm ? null : pairCommandConsequence({ policy, view, order });
   if (effect === null) return null;
   const reason = [effect, ...usersOf(stoppedGroups(policy, view, order))].join(" ");
-  return createRefusal("B-confirm", commandObjects(policy.cluster, order), {
+  return confirmationNeeded(policy.cluster, order, reason);
+}
+
+export function confirmationNeeded(cluster: string, order: PairCommand, reason: string): Refusal {
+  return createRefusal("B-confirm", commandObjects(cluster, order), {
     message:
       order.verb === "confirmOff"
         ? `You must verify that ${order.object.name} is powered off`

@@ -28,7 +28,7 @@ import type { PausedOperation } from "../../pools/paused-operation.ts";
 import { quorateReports } from "../../status/mscs/protection.ts";
 import { affectedUsers, warningsWithUsers } from "../affected-users.ts";
 import { auditCommand, auditRefusals } from "../outcomes.ts";
-import { missingObject, refuseIfStillOnline, unconfirmed } from "./command-checks.ts";
+import { confirmationNeeded, missingObject, refuseIfStillOnline, unconfirmed } from "./command-checks.ts";
 import { reviewOf } from "./move-review.ts";
 import { type MscsServiceOptions, nodesToAsk, pairOf, pairUnreachable, respondingNodes } from "./pairs.ts";
 import { afterProbes } from "./probe-review.ts";
@@ -62,7 +62,7 @@ export async function command(options: MscsServiceOptions, actor: Actor, input: 
   }
   // A node that has just lost power looks connected, so wait until it answers or its link closes.
   if (order.verb === "confirmOff") await options.hub.ping(order.object.name);
-  const refusal = refusalOf(options, policy, input);
+  const refusal = refusalOf(options, policy, input) ?? unconfirmedLosses(options, policy, input);
   if (refusal) {
     await auditRefusals(options, actor, { ...entry, refusals: [refusal] });
     return { refusals: [refusal] };
@@ -95,11 +95,23 @@ export function commandWarnings(options: MscsServiceOptions, input: Input): stri
 function warningsOf(options: MscsServiceOptions, policy: MscsPolicy, order: PairCommand): string[] {
   const view = freshView(options, policy);
   if (!view) return [];
-  const reports = quorateReports(nodeReports(policy, options.live, options.clock.nowMs()));
   return [
     ...warningsWithUsers(options.fleetCache, policy.cluster, strandedGroups(policy, view, order)),
-    ...moveWarnings({ policy, view, order: resolvePairCommand(policy, view, order) }, reports),
+    ...lossesOf(options, policy, order),
   ];
+}
+
+function lossesOf(options: MscsServiceOptions, policy: MscsPolicy, order: PairCommand): string[] {
+  const view = freshView(options, policy);
+  if (!view) return [];
+  const reports = quorateReports(nodeReports(policy, options.live, options.clock.nowMs()));
+  return moveWarnings({ policy, view, order: resolvePairCommand(policy, view, order) }, reports);
+}
+
+/** A job has shown them in its plan. */
+function unconfirmedLosses(options: MscsServiceOptions, policy: MscsPolicy, input: Input): Refusal | null {
+  const losses = input.confirm || input.isForJob ? [] : lossesOf(options, policy, input.order);
+  return losses.length > 0 ? confirmationNeeded(policy.cluster, input.order, losses.join(" ")) : null;
 }
 
 function changesMembership({ verb }: Pick<PairCommand, "verb">): boolean {

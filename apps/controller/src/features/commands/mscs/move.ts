@@ -14,11 +14,11 @@ function codeOf({ state, steps }: PairOperation): CommandResult["code"] {
 export async function move(
   options: MscsServiceOptions,
   actor: Actor,
-  { cluster, group, to }: Parameters<ApiContext["mscs"]["move"]>[1],
+  { cluster, group, to, confirm = false }: Parameters<ApiContext["mscs"]["move"]>[1],
 ): Promise<CommandOutcome> {
   const object = { kind: "group", name: group } as const;
   const order = { verb: "move", object, to, mode: null, deadlineS: null } as const;
-  const answer = await command(options, actor, { cluster, order, confirm: true, isAwaited: true });
+  const answer = await command(options, actor, { cluster, order, confirm, isAwaited: true });
   if ("missing" in answer)
     return outcomeOf(cluster, { code: "not-found", message: `${answer.missing} does not exist.` });
   if ("refusals" in answer) {

@@ -1,17 +1,18 @@
 /** Turns a fleet file into a stored plan with a hash. Refused plans are stored and audited too. */
 
-import { randomUUID } from "node:crypto";
+import { createHmac, type KeyObject, randomUUID } from "node:crypto";
 import type { Actor, OverridableRule, PlanRequest, PlanView } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
 import { canonicalJson, type Refusal } from "@bulkhead/core/fleet";
 import { type Intent, isBlocking, type Plan, type PlanReport } from "@bulkhead/core/plan";
 import { withoutLiteralsOf } from "@bulkhead/core/secrets";
-import { type Db, type PlanRow, sha256 } from "@bulkhead/db";
+import { type Db, type PlanRow } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
 import { formatFleet } from "@bulkhead/spec";
 import { eventBy, refusalDetail } from "../../../base/audit-events.ts";
 import type { FleetCache } from "../../../base/fleet-cache.ts";
 import type { LiveFleet } from "../../../base/reports/live-fleet.ts";
+import { derivedKey } from "../../../base/secret-files.ts";
 import type { NewestBundles } from "../../nodes/newest-bundles.ts";
 import { type ClusterSecrets } from "../../secrets/cluster-secrets.ts";
 import type { NamedSecrets } from "../../secrets/named-secrets.ts";
@@ -40,6 +41,7 @@ export interface Planner extends ProgressSources {
   namedSecrets: NamedSecrets;
   clusterSecrets: ClusterSecrets;
   clock: Clock;
+  signingKey: KeyObject;
   /** Asks the nodes about the plan's changes to databases. Set by the feature `databases`. */
   checkDatabases?: (plan: Plan) => Promise<Refusal[]>;
 }
@@ -84,7 +86,7 @@ export async function createPlan(planner: Planner, actor: Actor, order: PlanOrde
   if (fleetCache.applied !== applied) return await createPlan(planner, actor, order);
   const row: PlanRow = {
     id: randomUUID(),
-    hash: hash ?? sha256(canonicalJson({ yaml, report, problems })),
+    hash: keyedHash(planner, hash ?? canonicalJson({ yaml, report, problems })),
     parentHash: applied?.row.hash ?? null,
     yaml,
     intent: parsed.ok ? parsed.intent : null,
@@ -238,6 +240,11 @@ export function planIntent(
     earlier: earlier?.report.plan?.intent,
     keepsSecrets,
   });
+}
+
+/** Viewers see a plan's hash and all of the plan but its passwords. Without a key, they could test guesses against that hash. */
+export function keyedHash({ signingKey }: Pick<Planner, "signingKey">, text: string): string {
+  return createHmac("sha256", derivedKey(signingKey, "plan hashes")).update(text).digest("hex");
 }
 
 export function planView(row: PlanRow, fleetCache: FleetCache): PlanView {
