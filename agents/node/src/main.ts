@@ -60,6 +60,7 @@ const system = createSystemReader({
   release,
   rolePath: paths.role,
   installedPath: paths.installedVersion,
+  settingsPath: paths.activeSettings,
   failedUpdate: () => lastFailure(paths.failedUpdate, release),
   facts,
   ...(paths.root === "/" && {

@@ -73,8 +73,10 @@ export interface DatabaseSamples {
 }
 
 export interface CreatedDatabase {
-  /** It has the generated password, which is not stored. */
+  /** It has the generated password, which is not shown again. */
   uri: string;
+  /** The name of the secret in which the connection string is stored. Absent for a replication user, and if it could not be stored. */
+  secret?: string;
   /** Null if the new user could log in at the group's address. */
   loginError: string | null;
 }

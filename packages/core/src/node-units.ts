@@ -20,8 +20,9 @@ export function readableUnits(policy: NodePolicy | null): string[] {
 }
 
 /** The only units that an operator can restart, besides those of workers. Pacemaker restarts those of a pair. */
-export function serverUnits({ rules }: Pick<WlbsPolicy, "rules">): string[] {
-  return [...new Set(rules.flatMap(({ unit }) => (unit ? fullUnitName(unit) : [])))];
+export function serverUnits({ rules, application }: Pick<WlbsPolicy, "rules" | "application">): string[] {
+  const servers = rules.flatMap(({ unit }) => (unit ? fullUnitName(unit) : []));
+  return [...new Set([...servers, ...(application?.units ?? [])])];
 }
 
 function serviceUnits(policy: NodePolicy | null): string[] {

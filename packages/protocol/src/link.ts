@@ -84,6 +84,8 @@ const inventoryReport = z.object({
   failedUpdate: z.object({ release: name, problem: sentence }).exactOptional(),
   /** The application's version. Omitted until a release has reached the host. */
   installed: installedVersion.exactOptional(),
+  /** The settings with which the application was last started. Omitted if the host has none. */
+  settingsId: name.exactOptional(),
   /** Omitted unless a disk is nearly full. */
   lowDisks: z
     .array(

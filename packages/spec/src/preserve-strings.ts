@@ -21,10 +21,13 @@ export function preserveString(scalar: Scalar): boolean {
   return true;
 }
 
-/** Matches `parameters: {}`, a database's `settings: {}`, and per-node fence parameters, as in `fencing: { nodes: { db-1: {} } }`. */
+/** Matches `parameters: {}`, a database's `settings: {}`, an application's `environment: {}`, and per-node fence parameters, as in `fencing: { nodes: { db-1: {} } }`. */
 export function isParameter(path: readonly unknown[]): boolean {
   const keys = path.flatMap((step) => (isPair(step) && isScalar(step.key) ? [String(step.key.value)] : []));
   const isFenceDevice = keys.at(-4) === "fencing" || keys.at(-4) === "fallbacks";
   const isSetting = keys.at(-2) === "settings" && keys.at(-4) === "resources";
-  return keys.at(-2) === "parameters" || isSetting || (isFenceDevice && keys.at(-3) === "nodes");
+  const isVariable = keys.at(-2) === "environment" && keys.at(-3) === "application";
+  return (
+    keys.at(-2) === "parameters" || isSetting || isVariable || (isFenceDevice && keys.at(-3) === "nodes")
+  );
 }

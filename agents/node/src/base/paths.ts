@@ -28,6 +28,12 @@ export interface NodePaths {
   patches: string;
   /** 0600: the application's version, as releases have installed it. */
   installedVersion: string;
+  /** 0600: the application's settings in the policy, with the values of its secrets. */
+  wantedSettings: string;
+  /** 0600: the settings that the application's units get now. */
+  activeSettings: string;
+  /** 0600: the same, as systemd reads them. */
+  applicationEnvironment: string;
   /** 0600: the processes that still ran old code after the last update. */
   outdatedProcesses: string;
   /** 0600: the last switch from or to keepalived. */
@@ -55,6 +61,9 @@ export function nodePaths(root: string): NodePaths {
     failedUpdate: join(root, "var/lib/bulkhead/failed-update.json"),
     patches: join(root, "var/lib/bulkhead/patches"),
     installedVersion: join(root, "var/lib/bulkhead/installed-version.json"),
+    wantedSettings: join(root, "var/lib/bulkhead/wanted-settings.json"),
+    activeSettings: join(root, "var/lib/bulkhead/active-settings.json"),
+    applicationEnvironment: join(root, "etc/bulkhead/application.env"),
     outdatedProcesses: join(root, "run/bulkhead-outdated-processes.json"),
     keepalivedSwitch: join(root, "var/lib/bulkhead/keepalived-switch.json"),
     controllerBackups: join(root, "var/lib/bulkhead/controller-backups"),

@@ -59,6 +59,7 @@ import type { PatchHandler } from "../patch/patch-handler.ts";
 import { type BundleOutcome, PolicyManager } from "../policy/policy-manager.ts";
 import { createPolicyStore } from "../policy/policy-store.ts";
 import { handlePools } from "../pools/pool-handler.ts";
+import { applyApplication } from "../systemd/application-policy.ts";
 import { watchFrontUnits } from "../systemd/front-units-watch.ts";
 import { restartUnit } from "../systemd/restart-unit.ts";
 import type { UpdateHandler } from "../update/update-handler.ts";
@@ -150,7 +151,7 @@ export class Agent {
   #linkProblem: string | null = "no controller has responded yet";
 
   constructor(options: AgentOptions) {
-    const { identity, paths, system, clock, log, periods = defaultPeriods } = options;
+    const { identity, paths, system, systemctl, clock, log, periods = defaultPeriods } = options;
     this.#options = options;
     this.#controllers = options.controllers;
     this.#health = createHealth({
@@ -176,6 +177,8 @@ export class Agent {
       readPolicy: options.readPolicy,
       moduleContext: (service) => this.#moduleContext(service),
       databases: this.#databases,
+      applyApplication:
+        systemctl && ((applied, isJoining) => applyApplication(applied, { paths, systemctl, isJoining })),
       clock,
       health: this.#health,
       log,
@@ -203,7 +206,6 @@ export class Agent {
       needsIgmp: () => this.#needsIgmp(),
       replicationPorts: () => this.#policies.replicationPorts,
     });
-    const { systemctl } = options;
     const isFrontHost = (): boolean => this.#policies.service === "wlbs";
     this.#frontUnits =
       systemctl && watchFrontUnits({ paths, systemctl, clock, log, health: this.#health, isFrontHost });

@@ -15,6 +15,7 @@ import { declaredDirectory, type LoadDatabases, lazyDatabases, noPolicy } from "
 import type { LoadModule, ModuleName } from "../modules/service-modules.ts";
 import { removeNeedrestartSettings } from "../patch/needrestart.ts";
 import { createPolicyStore, latchOf, loadNodeState } from "../policy/policy-store.ts";
+import { removeApplicationFiles } from "../systemd/application-files.ts";
 import { removeFrontUnits } from "../systemd/front-units.ts";
 
 const unit = "bulkhead-agent";
@@ -55,7 +56,10 @@ export async function uninstall({
     step = "remove the units that take backups";
     if (loadDatabases) await removeBackupUnits(paths, loadDatabases);
     step = "remove the units of a front host";
-    frontUnits = await removeFrontUnits(paths, systemctl);
+    frontUnits = [
+      ...(await removeFrontUnits(paths, systemctl)),
+      ...(await removeApplicationFiles(paths, systemctl)),
+    ];
   } catch (error) {
     // The agent still has its identity and its policy, so it restores whatever was removed.
     await systemctl("start", unit);

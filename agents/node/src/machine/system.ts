@@ -5,6 +5,7 @@ import { hostname, networkInterfaces, release } from "node:os";
 import { canonicalAddress, type LowDisk } from "@bulkhead/core/fleet";
 import type { FailedUpdate, InventoryReport, SystemFacts } from "@bulkhead/protocol";
 import type { RunCommand } from "@bulkhead/runtime";
+import { readSettings } from "../base/application-settings.ts";
 import { readInstalled } from "../base/installed-version.ts";
 import { loadRole } from "../base/role.ts";
 import { textOf } from "../base/system-files.ts";
@@ -21,6 +22,7 @@ export interface SystemReaderOptions {
   machineIdPath: string;
   rolePath?: string;
   installedPath?: string;
+  settingsPath?: string;
   agentVersion: string;
   /** Null or omitted if the agent cannot update itself. */
   release?: string | null;
@@ -45,6 +47,7 @@ export function createSystemReader(options: SystemReaderOptions): SystemReader {
       kernel: release(),
       ...roleIn(options.rolePath),
       ...installedIn(options.installedPath),
+      ...settingsIn(options.settingsPath),
       ...(await systemAndDisks(options)),
       ...(detect?.isRoutine && watchedFaults(options)),
       addresses: localAddresses(),
@@ -63,6 +66,11 @@ function roleIn(path: string | undefined): Pick<InventoryReport, "preparedAs"> {
 function installedIn(path: string | undefined): Pick<InventoryReport, "installed"> {
   const installed = path === undefined ? null : readInstalled(path);
   return installed ? { installed } : {};
+}
+
+function settingsIn(path: string | undefined): Pick<InventoryReport, "settingsId"> {
+  const settings = path === undefined ? null : readSettings(path);
+  return settings ? { settingsId: settings.id } : {};
 }
 
 async function systemAndDisks(

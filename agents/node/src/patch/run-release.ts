@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
 import { releaseScript } from "@bulkhead/core/releases/request";
 import type { ReleaseCall } from "@bulkhead/protocol";
+import { readSettings, type Settings } from "../base/application-settings.ts";
 import { installedFile, readInstalled } from "../base/installed-version.ts";
 import type { NodePaths } from "../base/paths.ts";
 import { rootScript, updateEnvironment } from "./update-commands.ts";
@@ -11,14 +12,16 @@ import { lastOutputMs, type UpdateFiles } from "./update-records.ts";
 
 /** Returns why the call failed, or null. */
 export async function runRelease(
-  paths: Pick<NodePaths, "root" | "installedVersion">,
+  paths: Pick<NodePaths, "root" | "installedVersion" | "activeSettings">,
   call: ReleaseCall,
   log: UpdateFiles,
 ): Promise<string | null> {
   const program = join(paths.root, releaseScript);
   const script = rootScript(program);
   if (!script.ok) return script.problem;
-  if (call.phase === "migrate") return await runScript(program, call, log);
+  const { environment = {} } = readSettings(paths.activeSettings) ?? {};
+  const run = (): Promise<string | null> => runScript({ program, environment }, call, log);
+  if (call.phase === "migrate") return await run();
   const { cluster, version } = call;
   const file = installedFile(paths.installedVersion);
   const before = readInstalled(paths.installedVersion);
@@ -29,7 +32,7 @@ export async function runRelease(
       version: before?.cluster === cluster ? before.version : null,
       unfinished: version,
     });
-    const failure = await runScript(program, call, log);
+    const failure = await run();
     if (failure === null) file.write({ cluster, version, unfinished: null });
     return failure;
   } catch (error) {
@@ -38,12 +41,18 @@ export async function runRelease(
 }
 
 /** No shell or systemd unit sees the version, so it arrives unchanged. */
-function runScript(program: string, call: ReleaseCall, log: UpdateFiles): Promise<string | null> {
+function runScript(
+  { program, environment }: { program: string; environment: Settings["environment"] },
+  call: ReleaseCall,
+  log: UpdateFiles,
+): Promise<string | null> {
   const { phase, cluster, node, version, previous, timeoutS } = call;
   return new Promise((resolve) => {
     const child = spawn(program, [phase, version], {
       cwd: "/",
       env: {
+        // The script runs as root, so the application's PATH and HOME do not apply.
+        ...environment,
         ...updateEnvironment,
         BULKHEAD_VERSION: version,
         BULKHEAD_PREVIOUS_VERSION: previous ?? "",

@@ -27,18 +27,15 @@ interface Update extends RunOptions {
 }
 
 /** Throws unless the agent has recorded this update, and nothing has run it yet. */
-export async function runUpdate(
-  { root, patches, installedVersion }: Pick<NodePaths, "root" | "patches" | "installedVersion">,
-  id: string,
-  options: RunOptions = {},
-): Promise<void> {
+export async function runUpdate(paths: NodePaths, id: string, options: RunOptions = {}): Promise<void> {
+  const { root, patches } = paths;
   const files = new UpdateFiles(patches, id);
   const entry = updateIdPattern.test(id) ? files.record.read() : null;
   if (entry?.kind !== "good") throw new Error(`No update ${id} was requested.`);
   files.createLog();
   const { script, isCheckOnly, release, lockWaitS = 300 } = entry.value;
   if (release) {
-    const failure = await runRelease({ root, installedVersion }, release, files);
+    const failure = await runRelease(paths, release, files);
     return files.record.write({ ...entry.value, result: { failure } });
   }
   const update = { ...options, root, files, lockDeadline: performance.now() + lockWaitS * 1000 };

@@ -70,6 +70,8 @@ export interface PolicyManagerOptions {
   readPolicy: ReadPolicy;
   moduleContext(service: ModuleName): ModuleContext;
   databases: DatabaseModule | undefined;
+  /** Omitted if systemd does not manage this agent. */
+  applyApplication?: ((applied: AppliedPolicy, isJoining: boolean) => Promise<void>) | undefined;
   clock: Clock;
   health: Health;
   log: Logger;
@@ -205,7 +207,13 @@ export class PolicyManager {
       try {
         const opened = await this.#open(applied);
         await this.#resumeDatabases(opened);
-        if (!this.#isApplied) await this.#applyService(applied, opened);
+        if (!this.#isApplied) {
+          // A failure must not keep a host from rejoining its cluster after a reboot.
+          await this.#applyApplication(opened).catch((error: unknown) =>
+            this.#options.health.raise("application", errorText(error)),
+          );
+          await this.#applyService(applied, opened);
+        }
         this.#isApplied = true;
         this.#options.health.clear("apply");
       } catch (error) {
@@ -316,7 +324,18 @@ export class PolicyManager {
   async #apply(bundle: OfferedBundle): Promise<void> {
     const opened = await this.#open(bundle);
     await this.#applyDatabases(opened);
+    await this.#applyApplication(opened);
     await this.#applyService(bundle, opened);
+  }
+
+  /** It comes before the service, because a worker must find its environment. */
+  async #applyApplication(opened: AppliedPolicy): Promise<void> {
+    try {
+      await this.#options.applyApplication?.(opened, !this.hasService);
+    } catch (error) {
+      throw new Error(`Cannot set up the application's units: ${errorText(error)}`);
+    }
+    this.#options.health.clear("application");
   }
 
   /** Parses the bundle's policy and opens its secrets. */

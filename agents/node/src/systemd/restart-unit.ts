@@ -7,7 +7,7 @@ import type { Systemctl } from "../machine/systemctl.ts";
 
 export async function restartUnit(
   unit: string,
-  policy: Pick<WlbsPolicy, "rules" | "workers"> | null,
+  policy: Pick<WlbsPolicy, "rules" | "workers" | "application"> | null,
   systemctl: Systemctl | undefined,
 ): Promise<CommandResult> {
   const isServer = policy !== null && serverUnits(policy).includes(unit) && isServerUnit(unit);

@@ -71,6 +71,8 @@ const settingsOf = (policy: WlbsPolicy): object => ({
   ...policy,
   rules: [],
   workers: [],
+  // It takes effect in the restart that follows, which checks each host itself.
+  application: null,
   internetName: null,
 });
 

@@ -11,6 +11,7 @@ import {
 } from "../fleet/index.ts";
 import { probesOf } from "../probes/index.ts";
 import {
+  type Application,
   type ClusterHost,
   clusterFields,
   hostFields,
@@ -58,6 +59,7 @@ export function compileWlbs(cluster: string, wlbs: WlbsIntent): WlbsPolicy {
     rules: Object.entries(wlbs.rules)
       .map(([name, rule]) => compileRule(name, rule, hosts))
       .sort(byPorts),
+    ...(wlbs.application && { application: compileApplication(wlbs.application) }),
     ...(workers.length > 0 && { workers }),
     // The seed must be the same on all hosts, differ between clusters, and never change for an existing cluster.
     hashSeed: fnv1a(`${cluster} ${primary}`),
@@ -88,6 +90,10 @@ function compileRule(name: string, rule: RuleIntent, hosts: readonly ClusterHost
     })),
     priorities: prioritiesOf(rule, hosts),
   };
+}
+
+function compileApplication({ units, environment }: Application): Application {
+  return { units: [...new Set(units.map(fullUnitName))], environment };
 }
 
 function compileWorker(name: string, worker: WorkerIntent, hosts: readonly ClusterHost[]): WorkerPolicy {

@@ -3,6 +3,7 @@
  * value changes the policy like any other edit. The agent replaces the pinned reference with the value from its sealed bundle.
  */
 
+import { fnv1a } from "../fleet/fnv1a.ts";
 import { getOwn } from "../fleet/records.ts";
 import { secretReference } from "../fleet/secret-reference.ts";
 import { forEachString, mapStrings, type StringLocation } from "./strings.ts";
@@ -10,6 +11,13 @@ import { forEachString, mapStrings, type StringLocation } from "./strings.ts";
 const nameSource = "[A-Za-z][\\w.-]{0,62}";
 export const secretNamePattern = new RegExp(`^${nameSource}$`);
 const reference = new RegExp(`\\$\\{secret:((?:[\\w-]{1,63}/)?${nameSource}@\\d{1,9}|${nameSource})\\}`, "g");
+
+/** The secret that holds the connection string of a database that Bulkhead has created. A name that is too long ends in its hash. */
+export function connectionSecretName(pair: string, group: string, database: string): string {
+  const name = `database.${pair}.${group}.${database}`;
+  if (secretNamePattern.test(name)) return name;
+  return `${name.replace(/[^\w.-]/g, "_").slice(0, 54)}-${fnv1a(name).toString(16)}`;
+}
 
 export interface SecretVersion {
   name: string;

@@ -13,6 +13,7 @@ function kindAt(path: readonly string[]): StringLocation["kind"] {
   const [key, parent] = [path.at(-1), path.at(-2)];
   const isFenceDevice = path.at(-4) === "fencing" || path.at(-5) === "fallbacks";
   if (parent === "parameters" || (path.at(-3) === "nodes" && isFenceDevice)) return "parameter";
+  if (parent === "environment" && path.at(-3) === "application") return "parameter";
   if (key === "encryptionKey" || ["s3.secretKey", "follow.password"].includes(`${parent}.${key}`))
     return "parameter";
   if (parent === "settings" || (parent === "clients" && path.at(-4) === "resources")) return "setting";

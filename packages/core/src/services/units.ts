@@ -67,14 +67,14 @@ export interface UnitVerdict {
   isChecked: boolean;
 }
 
-/** Judges all rules that name the unit, on one host. */
+/** Judges all rules that name the unit, on one host. Any rule can depend on a unit of the application. */
 export function judgeUnit(
-  { cluster, rules }: Pick<WlbsPolicy, "cluster" | "rules">,
+  { cluster, rules, application }: Pick<WlbsPolicy, "cluster" | "rules" | "application">,
   unit: string,
   host: HostEvidence,
 ): UnitVerdict {
   const verdicts = rules
-    .filter((rule) => unitOf(rule) === unit)
+    .filter((rule) => unitOf(rule) === unit || application?.units.includes(unit))
     .map((rule) => ({ ...hostVerdict(rule, host), id: serviceId(cluster, rule.name) }));
   const hasClients = (verdict: NodeVerdict): boolean =>
     servingNodesOf([verdict]).length > 0 || is("draining", "rule-draining")(verdict);

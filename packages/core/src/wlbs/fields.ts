@@ -9,6 +9,7 @@ import {
   required,
   type Shape,
 } from "../fleet/index.ts";
+import { applicationFields } from "./application.ts";
 import { ruleShape } from "./rule-fields.ts";
 import { workerShape } from "./worker-fields.ts";
 
@@ -234,6 +235,18 @@ export const clusterFields = [
     isRequired: false,
     isAlwaysWritten: true,
     isCompiled: true,
+  },
+  {
+    name: "application",
+    title: "Application",
+    help: "The application behind the web server. A change restarts it on one drained host at a time.",
+    kind: "object",
+    fields: applicationFields,
+    ...optional,
+    empty: "none",
+    isCompiled: true,
+    isSparse: true,
+    minAgentLevel: 2,
   },
   {
     name: "workers",

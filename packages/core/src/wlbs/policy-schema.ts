@@ -5,6 +5,7 @@ import type { ValuesOf } from "../fleet/index.ts";
 import { address, hostId, name, port, prefixLength } from "../fleet/schema-parts.ts";
 import { probesMax } from "../probes/fields.ts";
 import { probe } from "../probes/schema.ts";
+import { applicationFields } from "./application.ts";
 import { clusterFields, hostFields } from "./fields.ts";
 import { ruleFields } from "./rule-fields.ts";
 import { portRangesMax } from "./rule-ports.ts";
@@ -81,6 +82,8 @@ export const wlbsPolicy = z.strictObject({
   hosts: z.array(clusterHost).min(1).max(32),
   /** A rule's slot is its index here. */
   rules: z.array(portRule).max(32),
+  /** Its units have the type suffix. */
+  application: z.strictObject(wireShape(applicationFields)).exactOptional(),
   /** Sorted by name, and absent if there are none. Their slots follow those of the rules. */
   workers: z.array(worker).min(1).max(32).exactOptional(),
   /** Seed of the bucket hash, the same on all hosts. */

@@ -1,6 +1,7 @@
 /** Creates a user and its database, and prints their connection string. */
 
 import type { CreatedDatabase, DatabaseTarget } from "@bulkhead/api";
+import { secretReference } from "@bulkhead/core/secrets";
 import type { Session } from "../../session.ts";
 import { writeLine } from "../../terminal.ts";
 import { idOf } from "./find.ts";
@@ -18,6 +19,11 @@ export async function createDatabase(
     `Created the ${what} ${request.name} in ${idOf(request)}. Save this connection string, because its password is not shown again:`,
     "stderr",
   );
+  if (created.secret !== undefined)
+    writeLine(
+      `In the fleet file, an application's environment gets it as "${secretReference(created.secret)}".`,
+      "stderr",
+    );
   writeLine(created.uri);
   if (created.loginError !== null) writeLine(`The test login failed: ${created.loginError}`, "stderr");
   return created;

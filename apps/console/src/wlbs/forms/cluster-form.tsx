@@ -19,8 +19,8 @@ import { useSuggestion } from "../../forms/use-suggestion.ts";
 import { PortFields, ProbeSection } from "./rule-sections.tsx";
 import { checkRule, firstRuleName, newRule, type RuleValues, ruleFile, ruleValues } from "./rule-values.ts";
 
-/** Virtual IPs, hosts and rules have their own forms. */
-const clusterSettings = clusterFields.filter(({ kind }) => kind !== "list" && kind !== "map");
+/** Virtual IPs, hosts and rules have their own forms. The application is edited in the fleet file. */
+const clusterSettings = clusterFields.filter(({ kind }) => !["list", "map", "object"].includes(kind));
 
 export function ClusterForm({ name }: { name: string }) {
   const { file } = useOpenedDraft();

@@ -7,6 +7,7 @@ import type { CommandsFeature } from "../commands/feature.ts";
 import { jobLabel, type LockHolder } from "../jobs/job-kind.ts";
 import type { JobRunner } from "../jobs/job-runner.ts";
 import { type AskSources, hasOutdatedAgent } from "../nodes/ask-database.ts";
+import type { SecretsFeature } from "../secrets/feature.ts";
 import type { NamedSecrets } from "../secrets/named-secrets.ts";
 import type { ServiceVerifier } from "../services/feature.ts";
 import type { SnapshotBuilder } from "../status/snapshot.ts";
@@ -19,6 +20,7 @@ export interface PostgresqlContext extends AskSources, Pick<Base, "db" | "clock"
   readings: Readings;
   backups: BackupMonitor;
   namedSecrets: Pick<NamedSecrets, "resolve">;
+  storeSecret: SecretsFeature["storeSecret"];
   /** The fleet's machines were sent the certificates that a verifying connection string needs. */
   isTlsDeployed(database: Database): boolean;
   verifier: ServiceVerifier;

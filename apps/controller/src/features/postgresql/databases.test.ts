@@ -129,6 +129,17 @@ describe("status", () => {
     expect(JSON.stringify([log, story.agent("db-1").commands])).not.toContain(password);
   });
 
+  it("stores the connection string as a secret of the fleet, but not a replication user's", async () => {
+    const create = async (input: object): Promise<string | undefined> =>
+      (await story.rig.mutate<{ secret?: string }>("databases.create", { ...sql, ...input })).data.secret;
+    expect(await create({ name: "shop" })).toBe("database.data.sql.shop");
+    expect(await create({ name: "copier", isForReplication: true })).toBeUndefined();
+    const { data } = await story.rig.query<{ name: string; cluster: string | null }[]>("secrets.list");
+    expect(data.filter(({ name }) => /shop|copier/.test(name))).toMatchObject([
+      { name: "database.data.sql.shop", cluster: null },
+    ]);
+  });
+
   it("prints no verifying string for a server with the admin's own certificate", async () => {
     pair.hasFleetCertificate = false;
     const { data } = await story.rig.mutate<{ uri: string }>("databases.create", { ...sql, name: "own" });

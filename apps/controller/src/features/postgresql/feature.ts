@@ -73,6 +73,7 @@ export async function startPostgresql(
     backups,
     verifier,
     namedSecrets: secrets.namedSecrets,
+    storeSecret: secrets.storeSecret,
     isTlsDeployed: ({ nodes }) =>
       isDatabaseTlsDeployed({ ...base, ...secrets }, base.fleetCache.applied?.plan.policies ?? {}, nodes),
     mscs: commands.mscs,

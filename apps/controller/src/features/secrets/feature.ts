@@ -1,4 +1,5 @@
 /** Cluster keys, and the named secrets that fleet files refer to. */
+import type { SecretsContext } from "@bulkhead/api";
 import { createSerialQueue, type SerialQueue } from "@bulkhead/runtime";
 import type { Base, Feature } from "../../base/feature.ts";
 import { ClusterSecrets } from "./cluster-secrets.ts";
@@ -9,6 +10,7 @@ import { secretsService } from "./service.ts";
 export interface SecretsFeature extends Feature {
   clusterSecrets: ClusterSecrets;
   namedSecrets: NamedSecrets;
+  storeSecret: SecretsContext["set"];
   /** Held while a plan is applied or a secret is changed, so that no secret changes between a plan's check and its bundles. */
   bundleMutex: SerialQueue;
 }
@@ -21,5 +23,11 @@ export async function startSecrets(base: Base): Promise<SecretsFeature> {
   await namedSecrets.load();
   const bundleMutex = createSerialQueue();
   const services = { secrets: secretsService({ ...base, namedSecrets, bundleMutex }) };
-  return { clusterSecrets, namedSecrets, bundleMutex, services: () => services };
+  return {
+    clusterSecrets,
+    namedSecrets,
+    bundleMutex,
+    storeSecret: services.secrets.set,
+    services: () => services,
+  };
 }

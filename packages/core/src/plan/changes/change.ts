@@ -80,6 +80,9 @@ export const change = defineMessages({
     `worker ${id} is added: ${unit} runs on one host, and is stopped on the others`,
   "worker-removed": (id: string, { unit }: WorkerPolicy) =>
     `worker ${id} is removed: ${unit} stops, and starts at the next boot on every host where it is enabled`,
+  variable: (name: string, from: string | undefined, to: string | undefined) =>
+    `variable ${name} ${to === undefined ? "is removed" : settingText(from, to)}`,
+  "application-restarts": () => "the application restarts on one drained host at a time",
   "probes-reordered": () => "the order of the probes changes",
   "hooks-reordered": () => "the order of the hooks changes",
 

@@ -4,6 +4,7 @@ import { type ClusterHost, clusterFields, hostFields, type Vip, type WlbsPolicy 
 import { type Change, change, ownedBy, valueChange } from "./change.ts";
 import { changedFields, missingFrom, withFormer } from "./compare.ts";
 import { isCovered } from "./port-coverage.ts";
+import { applicationChanges } from "./wlbs-application-changes.ts";
 import { ruleChanges } from "./wlbs-rule-changes.ts";
 import { workerChanges } from "./wlbs-worker-changes.ts";
 
@@ -24,6 +25,7 @@ export function wlbsChanges(before: WlbsPolicy, after: WlbsPolicy): Change[] {
       old ? ruleChanges(old, rule, after) : change("rule-added", serviceId(cluster, rule.name), rule),
     ),
     ...workerChanges(before, after),
+    ...applicationChanges(before, after),
   ];
 }
 

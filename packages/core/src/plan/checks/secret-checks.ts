@@ -40,12 +40,14 @@ interface SecretHolder {
   /** Parameters that the address checks must be able to read. */
   addresses: readonly string[];
   isFencing?: true;
+  isApplication?: true;
 }
 
 const holderName = defineMessages({
   "only-probe": (rule: string, cluster: string) => `the probe of rule ${rule} in ${cluster}`,
   probe: (rule: string, cluster: string, index: number) => `probe ${index + 1} of rule ${rule} in ${cluster}`,
   hook: (rule: string, cluster: string, index: number) => `hook ${index + 1} of rule ${rule} in ${cluster}`,
+  application: (cluster: string) => `the application of ${cluster}`,
   backup: (group: string, cluster: string) => `the backup of ${cluster}/${group}`,
   fencing: (node: string | null, cluster: string, index: number) => {
     const what = index === 0 ? "the fencing" : `fallback ${index} of the fencing`;
@@ -60,6 +62,7 @@ interface Value extends Pick<StringLocation, "kind" | "key"> {
 
 function fieldText({ site, kind, key }: Value): string {
   if (kind === "argument") return `Argument ${Number(key) + 1} of ${render(site.title)}`;
+  if (site.isApplication && kind === "parameter") return `Variable ${key} of ${render(site.title)}`;
   return `${kind === "parameter" ? "Parameter" : "Field"} ${key} of ${render(site.title)}`;
 }
 
@@ -88,7 +91,7 @@ const say = defineMessages({
       message: `${fieldText(value)} cannot use a secret`,
       reason: isAddress
         ? "The plan must check that no other machine has this address."
-        : "Secrets are supported only in agent parameters, command lines, the text that a probe sends, and the arguments of probe scripts and hooks.",
+        : "Secrets are supported only in an application's environment, agent parameters, command lines, the text that a probe sends, and the arguments of probe scripts and hooks.",
       fix: "Write the value directly.",
     }),
   "pinned-version": (value: Value, name: string) =>
@@ -144,6 +147,14 @@ function secretHolders({ wlbs, mscs }: Intent): SecretHolder[] {
       ];
     }),
   );
+  const applications = Object.entries(wlbs).flatMap(([cluster, { application }]): SecretHolder[] => {
+    if (!application) return [];
+    const objects: Objects = [["wlbs-cluster", cluster]];
+    const title = holderName("application", cluster);
+    return [
+      { cluster, objects, title, stem: cluster, part: { application }, addresses: [], isApplication: true },
+    ];
+  });
   const pairs = Object.entries(mscs).flatMap(([cluster, pair]): SecretHolder[] => {
     const devices = fenceDevicesOf(pair.fencing).flatMap(({ parameters: shared, nodes }, index) => {
       const holder = (node: string | null, parameters: object): SecretHolder => ({
@@ -175,7 +186,7 @@ function secretHolders({ wlbs, mscs }: Intent): SecretHolder[] {
     });
     return [...devices, ...resources, ...backups];
   });
-  return [...programs, ...pairs];
+  return [...programs, ...applications, ...pairs];
 }
 
 export function checkSecrets(intent: Intent, inventory: Inventory): RefusalMessage[] {

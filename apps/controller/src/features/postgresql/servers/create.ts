@@ -4,7 +4,7 @@ import type { Actor, CreatedDatabase } from "@bulkhead/api";
 import { type AuditEvent, requestedSuffix } from "@bulkhead/core/audit";
 import { createRefusal, type Refusal, type RefusalText, render } from "@bulkhead/core/fleet";
 import { connectionUri, type Database, databaseObjects } from "@bulkhead/core/mscs";
-import { secretMasker } from "@bulkhead/core/secrets";
+import { connectionSecretName, secretMasker } from "@bulkhead/core/secrets";
 import { eventBy, refusalDetail } from "../../../base/audit-events.ts";
 import { refuse } from "../../jobs/job-events.ts";
 import { askDatabase } from "../../nodes/ask-database.ts";
@@ -55,8 +55,21 @@ export async function createDatabase(
   void readings.read(database);
   const { loginError, hasFleetCertificate = false } = answer.value;
   const login = { database: isForReplication ? "postgres" : name, user: name, password };
+  const uri = connectionUri(database, login, {
+    verifies: hasFleetCertificate && context.isTlsDeployed(database),
+  });
+  const secret = connectionSecretName(pair.cluster, group.name, name);
+  // The answer is the only other copy of the password, so a failure here must not lose it.
+  const stored = isForReplication
+    ? null
+    : await context
+        .storeSecret(actor, { name: secret, cluster: null, value: uri })
+        .catch((error: unknown) => {
+          context.failures.report("store the connection string of a database", error);
+        });
   return {
-    uri: connectionUri(database, login, { verifies: hasFleetCertificate && context.isTlsDeployed(database) }),
+    uri,
+    ...(stored && { secret }),
     loginError: loginError && secretMasker([password])(loginError),
   };
 }
