@@ -15,6 +15,7 @@ export const jobKinds = [
   "database",
   "backup",
   "release",
+  "restart",
 ] as const;
 export const jobStates = ["running", "done", "failed", "canceled"] as const;
 

@@ -26,3 +26,8 @@ export interface ReleasesContext {
   /** Only the steps that have output. */
   output(id: string): Promise<ReleaseOutput[]>;
 }
+
+export interface RestartsContext {
+  /** Restarts the cluster's application on one drained host at a time. */
+  start(actor: Actor, cluster: string): Promise<{ id: string } | { refusals: Refusal[] } | Missing>;
+}

@@ -25,7 +25,7 @@ import type { MscsContext } from "./context-mscs.ts";
 import type { AgentUpdatesContext, NodesContext, UnitsContext } from "./context-nodes.ts";
 import type { PatchContext } from "./context-patch.ts";
 import type { PeopleContext } from "./context-people.ts";
-import type { ReleasesContext } from "./context-releases.ts";
+import type { ReleasesContext, RestartsContext } from "./context-releases.ts";
 import type { SecretsContext } from "./context-secrets.ts";
 import type { SupportContext } from "./context-support.ts";
 import type { SwitchContext } from "./context-switch.ts";
@@ -378,6 +378,7 @@ export interface ApiContext {
   jobs: JobsContext;
   patch: PatchContext;
   releases: ReleasesContext;
+  restarts: RestartsContext;
   drills: DrillsContext;
   incidents: IncidentsContext;
   contacts: ContactsContext;

@@ -9,6 +9,7 @@ const stoppingVerbs: readonly unknown[] = wlbsVerbs.filter((verb) => wlbsCommand
 const disruptivePaths = [
   "patch.start",
   "releases.start",
+  "releases.restart",
   "drills.start",
   "databases.restore",
   "databases.follow",

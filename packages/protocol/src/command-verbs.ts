@@ -43,7 +43,8 @@ const patchVerbs = [
  *   optionally `script`. `patch.start` and `patch.status` take the update's `id`, and `patch.status` returns a
  *   `PatchReport`. `patch.reboot` takes the `bootId` of the boot to end.
  * - `patch.release`: it is `patch.start` for a `ReleaseCall`, given as JSON in `call`. Its
- *   `patch.check` has the `update` "release".
+ *   `patch.check` has the `update` "release". With `restart` instead of `call`, it restarts the application. `settings` is then the
+ *   ID that the policy's settings must have, or empty if it must have none.
  * - `mscs.fence`, `mscs.wiring`, `mscs.rejoin` and `patch.crash`: `mscs.fence` returns the `FenceReport`
  *   for an `id`. Given a `target`, it starts fencing that node, which must be drained unless `isServing` is "true". `mscs.wiring`
  *   returns `FenceWiring`. `mscs.rejoin` starts a Pacemaker that fencing has shut out.

@@ -14,9 +14,6 @@ const settings = z.object({
 });
 export type Settings = z.infer<typeof settings>;
 
-/** The ID of settings with which the units have not started yet. It is no policy's. */
-export const pendingId = "pending";
-
 export function readSettings(path: string): Settings | null {
   return orNull(() => settings.parse(JSON.parse(readFileSync(path, "utf8"))));
 }

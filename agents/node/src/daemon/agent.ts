@@ -323,8 +323,9 @@ export class Agent {
 
   async #patch(verb: CommandVerb, args: Record<string, string>): Promise<CommandResult> {
     const result = (await this.#options.handlePatch?.(verb, args)) ?? cannotPatch;
-    // A release waits for the new version to appear in the inventory.
-    if ((result.data as { state?: string } | undefined)?.state === "done") this.#reporter.inventoryChanged();
+    // A release waits for the new version to appear in the inventory, which also has the application's settings.
+    const { state } = (result.data ?? {}) as { state?: string };
+    if (state === "done" || state === "failed") this.#reporter.inventoryChanged();
     return result;
   }
 

@@ -14,13 +14,14 @@ import {
   startTask,
   startUnit,
 } from "@bulkhead/runtime";
+import { readSettings } from "../base/application-settings.ts";
 import type { NodePaths } from "../base/paths.ts";
 import { orNull } from "../base/system-files.ts";
 import { rootScript, updateCommands } from "./update-commands.ts";
 import { removeOldUpdates, UpdateFiles, type UpdateRecord, updateIdPattern } from "./update-records.ts";
 
 export interface PatchOptions {
-  paths: Pick<NodePaths, "root" | "patches">;
+  paths: Pick<NodePaths, "root" | "patches" | "wantedSettings">;
   /** Path of the running release's `agent.mjs`. */
   program: string;
   facts(options?: { isFresh: boolean }): Promise<SystemFacts>;
@@ -44,7 +45,7 @@ export function createPatchHandler(options: PatchOptions): PatchHandler {
   const handlers: Record<string, (options: PatchOptions, args: Args) => Promise<CommandResult>> = {
     "patch.check": check,
     "patch.start": start,
-    "patch.release": startRelease,
+    "patch.release": (given, args) => (args.restart === undefined ? startRelease : startRestart)(given, args),
     "patch.status": status,
     "patch.reboot": reboot,
     "patch.crash": crash,
@@ -79,6 +80,12 @@ async function startRelease(options: PatchOptions, { id = "", call = "" }: Args)
   const release = releaseCall.safeParse(orNull((): unknown => JSON.parse(call))).data;
   if (!release) return refused("The release's arguments are invalid.");
   return await startUpdate(options, { id, update: "release" }, { script: null, release, result: null });
+}
+
+async function startRestart(options: PatchOptions, { id = "", settings }: Args): Promise<CommandResult> {
+  if (settings !== undefined && settings !== (readSettings(options.paths.wantedSettings)?.id ?? ""))
+    return { code: "failed", message: "The host has not accepted the policy with these settings." };
+  return await startUpdate(options, { id, update: "none" }, { script: null, isRestart: true, result: null });
 }
 
 async function startUpdate(options: PatchOptions, args: Args, record: UpdateRecord): Promise<CommandResult> {
@@ -135,7 +142,9 @@ async function status(options: PatchOptions, { id = "" }: Args): Promise<Command
   const result = record?.result;
   const unfinished = record === null ? "absent" : "interrupted";
   const state = isRunning ? "running" : result ? (result.failure === null ? "done" : "failed") : unfinished;
-  const { bootId, reboot } = await options.facts({ isFresh: !isRunning && !record?.release });
+  const { bootId, reboot } = await options.facts({
+    isFresh: !isRunning && !record?.release && !record?.isRestart,
+  });
   const isUnsure = state === "done" && !result?.isChecked && reboot.state === "none";
   const data: PatchReport = {
     bootId,

@@ -5,7 +5,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { errorText } from "@bulkhead/core/fleet";
 import type { NodePaths } from "../base/paths.ts";
 import { recordOutdatedProcesses } from "../machine/outdated-processes.ts";
+import { runSystemctl } from "../machine/systemctl.ts";
 import { runRelease } from "./run-release.ts";
+import { runRestart } from "./run-restart.ts";
 import { type Exit, type UpdateCommand, updateCommands, updateEnvironment } from "./update-commands.ts";
 import { lastOutputMs, UpdateFiles, type UpdateResult, updateIdPattern } from "./update-records.ts";
 
@@ -34,6 +36,10 @@ export async function runUpdate(paths: NodePaths, id: string, options: RunOption
   if (entry?.kind !== "good") throw new Error(`No update ${id} was requested.`);
   files.createLog();
   const { script, isCheckOnly, release, lockWaitS = 300 } = entry.value;
+  if (entry.value.isRestart) {
+    const failure = await runRestart(paths, { systemctl: runSystemctl });
+    return files.record.write({ ...entry.value, result: { failure } });
+  }
   if (release) {
     const failure = await runRelease(paths, release, files);
     return files.record.write({ ...entry.value, result: { failure } });

@@ -38,6 +38,8 @@ const updateRecord = z.object({
   isCheckOnly: z.boolean().exactOptional(),
   /** Run the release script instead. */
   release: releaseCall.exactOptional(),
+  /** Restart the application instead. */
+  isRestart: z.boolean().exactOptional(),
   lockWaitS: z.number().exactOptional(),
   /** Null until the update has ended. */
   result: updateResult.nullable(),

@@ -3,11 +3,11 @@
  * to work, also after a crash or a reboot.
  */
 import { rm } from "node:fs/promises";
-import { settingsId } from "@bulkhead/core/fields";
+import { pendingSettings, settingsId } from "@bulkhead/core/fields";
 import { workerLogUnit } from "@bulkhead/core/fleet";
 import { resolveSecrets } from "@bulkhead/core/secrets";
 import type { AppliedPolicy } from "@bulkhead/runtime";
-import { pendingId, readSettings, type Settings, writeSettings } from "../base/application-settings.ts";
+import { readSettings, type Settings, writeSettings } from "../base/application-settings.ts";
 import type { Systemctl } from "../machine/systemctl.ts";
 import {
   type ApplicationPaths,
@@ -31,7 +31,7 @@ export async function applyApplication(applied: AppliedPolicy, host: Host): Prom
   await writeSettings(paths.wantedSettings, wanted);
   // There are no earlier settings to keep, and a new worker or a release needs these now.
   const isFirst = readSettings(paths.activeSettings) === null;
-  if (isFirst) await activate(paths, { ...wanted, id: pendingId });
+  if (isFirst) await activate(paths, { ...wanted, id: pendingSettings });
   await updateDropIns(paths, systemctl);
   if (isFirst && host.isJoining) await startUnits(wanted, host);
 }

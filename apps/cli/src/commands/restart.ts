@@ -1,4 +1,4 @@
-/** `bulkhead restart`: restarts the server behind a port rule, a worker or a replicated database. */
+/** `bulkhead restart`: restarts an application, the server behind a port rule, a worker or a replicated database. */
 import { formatList, shellWord } from "@bulkhead/core/fleet";
 import { type FleetObject, fullName, isService, resolveName } from "@bulkhead/core/names";
 import type { Command } from "commander";
@@ -15,7 +15,7 @@ export function addRestart(program: Command, session: Session): void {
   program
     .command("restart")
     .description(
-      "restart a worker, a replicated database, or a port rule's server where it fails or on one host; exits with 1 if it still fails",
+      "restart a cluster's application host by host, a worker, a replicated database, or a port rule's server where it fails or on one host; exits with 1 if it still fails",
     )
     .argument("<name>", "a database's service, a worker, a port rule, a cluster or a host")
     .argument("[unit]", "the systemd unit, if the port rules name several")
@@ -24,6 +24,8 @@ export function addRestart(program: Command, session: Session): void {
       const all = await loadNames(session);
       const [object] = resolveName(all, name, restartKinds);
       if (!object?.cluster) return await restartDatabase(session, all, { name, unit });
+      if (object.kind === "cluster" && unit === undefined && (await hasApplication(session, object.cluster)))
+        return await restartApplication(session, object.cluster);
       const outcomes = await session.api().nodes.restartUnit.mutate({
         cluster: object.cluster,
         unit: unit ?? (await onlyUnit(session, object)),
@@ -35,6 +37,15 @@ export function addRestart(program: Command, session: Session): void {
       );
       setExitCode(outcomes);
     });
+}
+
+async function hasApplication(session: Session, name: string): Promise<boolean> {
+  const { services } = await session.api().fleet.snapshot.query({ brief: true });
+  return services.some(({ cluster, applicationUnits }) => cluster === name && applicationUnits);
+}
+
+async function restartApplication(session: Session, cluster: string): Promise<void> {
+  await reportJob(session, await session.api().releases.restart.mutate({ cluster }));
 }
 
 async function restartDatabase(

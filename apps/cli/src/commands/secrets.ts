@@ -3,11 +3,13 @@
 import type { SecretView } from "@bulkhead/api";
 import { secretReference } from "@bulkhead/core/secrets";
 import type { Command } from "commander";
+import { deployPlan } from "../deploy.ts";
 import { Failure } from "../failure.ts";
 import { print, table, timeText } from "../output.ts";
 import { promptFor } from "../prompt.ts";
 import { pipedSecret } from "../secret-input.ts";
 import type { Session } from "../session.ts";
+import { writeLine } from "../terminal.ts";
 
 interface Scope {
   cluster?: string;
@@ -28,16 +30,19 @@ export function addSecrets(program: Command, session: Session): void {
       "--cluster <name>",
       "restrict the secret to this cluster or pair, whose admins can then change it",
     )
+    .option("--apply", "deploy the new value to the clusters and pairs that use the secret", false)
     // Commander's own error message would echo the value.
     .allowExcessArguments()
-    .action(async (name: string, { cluster }: Scope, { args }: Command) => {
+    .action(async (name: string, { cluster, apply }: Scope & { apply: boolean }, { args }: Command) => {
       if (args.length > 1 || name.includes("="))
         throw new Failure(
           "Pass only the name, because arguments end up in your shell history. Type the value at the prompt or pipe it in.",
           { exitCode: 2 },
         );
       const value = await readValue(name);
-      print(session.json(), await session.api().secrets.set.mutate({ name, cluster, value }), setText);
+      const stored = await session.api().secrets.set.mutate({ name, cluster, value });
+      if (apply && clustersBehind(stored).length > 0) await deploySecret(session, stored);
+      else print(session.json(), stored, setText);
     });
   secrets
     .command("remove")
@@ -60,9 +65,27 @@ async function readValue(name: string): Promise<string> {
   return value;
 }
 
-function setText({ name, version, usedBy }: SecretView): string {
+function clustersBehind({ version, usedBy }: SecretView): string[] {
+  return usedBy.filter((use) => use.version !== version).map(({ cluster }) => cluster);
+}
+
+async function deploySecret(session: Session, secret: SecretView): Promise<void> {
+  writeLine(`Stored secret ${secret.name} (version ${secret.version}).`, "stderr");
+  const api = session.api();
+  const { yaml, planHash: base } = await api.intent.current.query();
+  const plan = await api.plans.create.mutate({
+    yaml,
+    base,
+    only: clustersBehind(secret),
+    brief: !session.json(),
+  });
+  await deployPlan(session, plan, { wait: true, yes: false, rollback: true, override: [] });
+}
+
+function setText(secret: SecretView): string {
+  const { name, version, usedBy } = secret;
   const stored = `Stored secret ${name} (version ${version}).`;
-  const behind = usedBy.filter((use) => use.version !== version).map(({ cluster }) => cluster);
+  const behind = clustersBehind(secret);
   if (behind.length > 0)
     return `${stored} The previous value stays in use in ${behind.join(", ")} until you apply the fleet file again, unchanged or with --only, which restarts the resources that use it.`;
   return usedBy.length > 0

@@ -32,6 +32,7 @@ type Plan = Outputs["plans"]["list"][number];
 const refreshMs = 5_000;
 const kinds = [
   "release",
+  "restart",
   "patch-run",
   "maintenance",
   "drill",

@@ -35,7 +35,7 @@ export function RunPage({ id }: { id: string }) {
   if (job.kind === "drill") return <DrillPage id={id} />;
   if (job.kind === "release") return <ReleasePage job={job} error={error} />;
   const { patch } = job;
-  const hasOutput = patch?.update === "packages" || patch?.update === "script";
+  const hasOutput = job.kind === "restart" || patch?.update === "packages" || patch?.update === "script";
   return (
     <Page
       title={<span className="wrap-anywhere">{job.title}</span>}

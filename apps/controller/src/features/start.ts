@@ -29,6 +29,7 @@ import { type PeopleFeature, startPeople } from "./people/feature.ts";
 import { startPools } from "./pools/feature.ts";
 import { startPostgresql } from "./postgresql/feature.ts";
 import { startReleases } from "./releases/feature.ts";
+import { startRestarts } from "./restarts/feature.ts";
 import { startSecrets } from "./secrets/feature.ts";
 import { startServiceHistory } from "./service-history/feature.ts";
 import { startServices } from "./services/feature.ts";
@@ -111,6 +112,7 @@ export async function startFeatures(
     "patching",
   );
   all.add(await startReleases(base, { status, patching }), "releases");
+  all.add(await startRestarts(base, { deployments, patching }), "restarts");
   all.add(startDrills(base, { people, services, clusterEvents, maintenance, patching }), "drills");
   const postgresql = all.add(
     await startPostgresql(base, {

@@ -87,6 +87,7 @@ export const sampleRequests = (
   "drills.report": [{ id: ids.webJob }, 404, 404],
   "releases.plan": [web, 403],
   "releases.start": [{ ...web, version: "1.0" }, 403],
+  "releases.restart": [web, 403],
   "releases.output": [{ id: ids.webJob }, 404, 404],
   "patch.plan": [{ targets: ["web"] }, 404],
   "patch.start": [{ targets: ["web"] }, 404],

@@ -14,6 +14,7 @@ export const jobPermissions: Record<JobView["kind"], Permission> = {
   database: "deploy",
   backup: "operate",
   release: "release",
+  restart: "operate",
 };
 
 /** The permission that cancels or resumes a job. A releaser can only start one. */

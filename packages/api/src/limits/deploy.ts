@@ -249,6 +249,7 @@ function ownDeployment(view: DeploymentView, own: RoleScope): DeploymentView {
     comment: null,
     services,
     rollbacks: view.rollbacks?.filter(isOwn) ?? [],
+    ...(view.failedRestarts && { failedRestarts: view.failedRestarts.filter(isOwn) }),
     ...(view.queue
       ? {
           queue: {

@@ -31,6 +31,13 @@ export const releases = router({
     .input(request)
     .mutation(async ({ ctx, input }) => jobOf(ctx, unwrap(await ctx.releases.start(ctx.actor, input)))),
 
+  /** Restarts the cluster's application on one drained host at a time. 409 if the fleet file names none, or no host can be spared. */
+  restart: needs("operate", "cluster")
+    .input(z.strictObject({ cluster: nameInput }))
+    .mutation(async ({ ctx, input }) =>
+      jobOf(ctx, unwrap(await ctx.restarts.start(ctx.actor, input.cluster))),
+    ),
+
   /** The end of the script's output so far, for each step that has any. `id` is the job's. */
   output: needs("release", "filtered")
     .input(z.strictObject({ id: idInput }))

@@ -26,4 +26,6 @@ interface Rollback {
 export interface DeploymentOutcome {
   services: ServiceResult[];
   rollbacks: Rollback[];
+  /** The hosts on which the application failed with its new settings. Each one's output in that job has the application's log. */
+  failedRestarts?: { cluster: string; job: string; node: string }[];
 }

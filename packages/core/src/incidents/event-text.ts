@@ -61,6 +61,7 @@ const phrases = new Map<string, Phrase>(
     "patch.resume": ["resume job", "resumed job"],
     "patch.finish": ["finish job", "finished job"],
     "release.start": ["start release", "started release"],
+    "restart.start": ["start restart", "started restart"],
     "risk.accept": ["accept risk", "accepted risk"],
     "risk.migrate": ["migrate accepted risk", "migrated accepted risk"],
     "risk.unaccept": ["withdraw the acceptance of risk", "withdrew the acceptance of risk"],

@@ -14,7 +14,8 @@ import { hasVersion } from "./request.ts";
 import { type ScriptReport, scriptFailure } from "./script-report.ts";
 
 export interface Installation {
-  version: string;
+  /** Null restarts the application instead. */
+  version: string | null;
   /** A host that has the version already is skipped. */
   isCatchUp: boolean;
   /** Null unless the node has just answered. */
@@ -85,7 +86,7 @@ function begin(turn: Turn, { version, isCatchUp, undoes }: Installation): Decisi
     const fresh = { ...undoes.progress, ...baselineOf(fleet, machine), notes: [], halt: null };
     return turn.enter(fresh, "update", { isCanceled: false, defects: excusedIn(undoes.progress) });
   }
-  if (isCatchUp && hasVersion(machine.installed, version))
+  if (isCatchUp && version !== null && hasVersion(machine.installed, version))
     return ended("skipped", sayRelease("current", name));
   if (fleet.taken.has(name)) return ended("skipped", sayRelease("maintenance", name));
   const having = (health: string): string[] =>
@@ -138,7 +139,7 @@ function install(turn: Turn, progress: Progress, installation: Installation): De
   if (report.state === "absent" || report.state === "interrupted")
     return turn.leave(progress, sayRelease("install-interrupted", name, version));
   // Later decisions read the version from the host's inventory.
-  if (report.state === "done" && hasVersion(machine.installed, version))
+  if (report.state === "done" && (version === null || hasVersion(machine.installed, version)))
     return turn.enter(progress, "recover", { notes: [sayRelease("installed", version)] });
   if (!progress.isUnderway) return turn.enter(progress, "update", { isUnderway: true });
   // The node kills the script at its timeout, and reports that as a failure.
@@ -159,7 +160,11 @@ function start(turn: Turn, progress: Progress, { version, undoes }: Installation
   if (halt === null) return next;
   return undoes
     ? turn.leave(progress, halt)
-    : turn.enter(progress, "return", { notes: [sayRelease("not-installed")], halt, isChanged: false });
+    : turn.enter(progress, "return", {
+        notes: [sayRelease("not-installed", version)],
+        halt,
+        isChanged: false,
+      });
 }
 
 /** Hands a changed host to the undo as it is, so that no client gets a version that is about to be removed. */

@@ -5,4 +5,5 @@ export { advanceMigration } from "./migration.ts";
 export { hasStopped, hostsToUndo, type ReleaseOutcome, releaseSummary } from "./outcome.ts";
 export * from "./plan.ts";
 export * from "./request.ts";
+export { haltedStep, restartSummary, sayRestart } from "./restart.ts";
 export type { ScriptReport } from "./script-report.ts";

@@ -3,6 +3,9 @@ import { defineMessages, formatList, shellWord } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
 import { updateUnit } from "../patching/request.ts";
 
+const workName = (version: string | null): string =>
+  version === null ? "restart of the application" : `installation of ${version}`;
+
 export const sayRelease = defineMessages({
   "last-lines": (lines: readonly string[]) =>
     `Its last lines: ${lines.map((line) => `"${line}"`).join(", ")}.`,
@@ -22,12 +25,15 @@ export const sayRelease = defineMessages({
   down: (node: string) => `${node} is not reporting, and was skipped.`,
   maintenance: (node: string) => `${node} is in maintenance, and was skipped.`,
   current: (node: string) => `${node} has this version already.`,
-  installing: (version: string) => `Installing ${version}.`,
-  installed: (version: string) => `Installed ${version}.`,
-  "not-installed": () => "Nothing was installed.",
-  "install-failed": (node: string, version: string) => `The installation of ${version} failed on ${node}.`,
-  "install-interrupted": (node: string, version: string) =>
-    `The installation of ${version} on ${node} was interrupted, for example by a reboot.`,
+  // Without a version, the application is only restarted.
+  installing: (version: string | null) =>
+    version === null ? "Restarting the application." : `Installing ${version}.`,
+  installed: (version: string | null) =>
+    version === null ? "Restarted the application." : `Installed ${version}.`,
+  "not-installed": (version: string | null) => `Nothing was ${version === null ? "restarted" : "installed"}.`,
+  "install-failed": (node: string, version: string | null) => `The ${workName(version)} failed on ${node}.`,
+  "install-interrupted": (node: string, version: string | null) =>
+    `The ${workName(version)} on ${node} was interrupted, for example by a reboot.`,
   "install-overdue": (node: string, ms: number) => `${node} has reported no result after ${duration(ms)}.`,
 
   // The result.

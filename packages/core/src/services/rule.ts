@@ -10,7 +10,7 @@ import { type NodeVerdict, type ServiceIdentity, type Status, serviceId, type Ve
 import { atRisk, down, off, partlyDown, unknown, up } from "./status.ts";
 import { unitOf, withUnitEvidence } from "./units.ts";
 
-type Cluster = Pick<WlbsPolicy, "cluster" | "heartbeat" | "replaces" | "rules" | "vips">;
+type Cluster = Pick<WlbsPolicy, "application" | "cluster" | "heartbeat" | "replaces" | "rules" | "vips">;
 
 /** A host that its peers have dropped is lost once it misses one report. If it keeps reporting, the cluster is split. */
 export const missedReportMs = 1_500;
@@ -37,10 +37,17 @@ export function judgeRule(policy: Cluster, rule: PortRule, hosts: readonly HostE
   const nodes = withSilentShares(withOnDemandEvidence(judged));
   const owners = hosts.filter((_, index) => (judged[index]?.share ?? 0) > 0);
   const epochs = new Set(owners.map(({ status }) => status?.epoch)).size;
+  const applicationUnits = policy.application?.units;
   const facts = { cluster: policy.cluster, replaces: policy.replaces, rule, nodes, epochs };
   const isReporting = hosts.some(({ isFresh }) => isFresh);
   const unit = unitOf(rule);
-  const verdict = { ...statusOf(facts, isReporting), nodes, ...(unit && { units: [unit] }) };
+  const units = [...new Set([...(unit ? [unit] : []), ...(applicationUnits ?? [])])];
+  const verdict = {
+    ...statusOf(facts, isReporting),
+    nodes,
+    ...(units.length > 0 && { units }),
+    ...(applicationUnits && { applicationUnits }),
+  };
   return withClientEvidence(verdict, { policy, rule, hosts });
 }
 

@@ -155,6 +155,8 @@ interface ServiceDetails {
   certificate?: { expiresAt: number; nodes: string[] };
   /** The systemd units that the fleet file names as its servers. */
   units?: string[];
+  /** Those of them that run the application of a port rule's cluster. */
+  applicationUnits?: string[];
   /** The last lines of a failed program's log. Those of a port rule are only for roles that can read logs. */
   log?: string[];
 }

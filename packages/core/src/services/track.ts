@@ -173,6 +173,7 @@ function serviceOf(
     ...(isDeploying && mayBeStarting(status) && { setupStep: deploymentStep }),
     nodes: verdict.nodes.map(renderNode),
     ...(verdict.units && { units: verdict.units }),
+    ...(verdict.applicationUnits && { applicationUnits: verdict.applicationUnits }),
     ...(verdict.log && { log: verdict.log }),
     ...(verdict.outside && { outside: verdict.outside }),
     ...(verdict.uses && { uses: verdict.uses }),

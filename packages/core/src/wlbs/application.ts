@@ -39,6 +39,9 @@ export function settingsId(application: Application | undefined): string | undef
   return application && fnv1a(canonicalJson(application)).toString(16);
 }
 
+/** A host reports this ID while its units have not started with their settings. */
+export const pendingSettings = "pending";
+
 function checkUnit(text: string): FieldError[] {
   if (isWorkerUnit(text) && !text.endsWith(".timer")) return [];
   const fix = "Name a service of your application, for example shop.service.";

@@ -30,7 +30,8 @@ export interface JobRow {
     | "drill"
     | "database"
     | "backup"
-    | "release";
+    | "release"
+    | "restart";
   /** A deployment's plan hash, the cluster of a key rotation or release, an agent update's release, a patch run's update, the node in maintenance, a drill's `gentle` or `hard`, or the ID of a database's service. */
   subject: string;
   title: string;

@@ -18,3 +18,8 @@ export function installedOn(
   const installed = row ? lastInventory(row, live)?.installed : undefined;
   return installed?.cluster === cluster ? installed : undefined;
 }
+
+/** The settings with which the node's application was last started. */
+export function settingsIdOn(row: NodeRow | null | undefined, live: LiveFleet): string | undefined {
+  return row ? lastInventory(row, live)?.settingsId : undefined;
+}

@@ -39,12 +39,13 @@ interface Lane extends ProgressSources, Rollout {
 
 /** The result of a lane whose nodes had their policy before the controller restarted. Watching them again could mistake the move for harm. */
 export function storedResult(step: JobStepRow): LaneResult | null {
-  const { databases, services = [] } = laneDataOf(step);
-  if (!databases) return null;
+  const { databases, restart, services = [] } = laneDataOf(step);
+  const stored = databases ?? restart;
+  if (!stored) return null;
   return {
-    state: "done",
+    state: restart?.state ?? "done",
     services,
-    ...(databases.message !== null && { message: verbatim(databases.message) }),
+    ...(stored.message !== null && { message: verbatim(stored.message) }),
   };
 }
 

@@ -69,6 +69,7 @@ export const say = defineMessages({
   "lane-queued": (lane: string, blocker: LockHolder) => `${lane}: queued behind ${jobLabel(blocker)}.`,
   "rolling-back": (clusters: string[]) => `Rolling back ${formatList(clusters)}.`,
   "awaiting-nodes": (nodes: string[]) => `Waiting for ${nodes.join(", ")} to accept the policy.`,
+  "restarting-application": () => "Restarting the application on one drained host at a time.",
   "others-continue": () => "The other clusters continue.",
   next: (nodes: string[]) => `Next: ${nodes.join(", ")}.`,
   checking: () => "Checking the nodes and their services.",

@@ -60,6 +60,19 @@ export interface LaneDatabases {
   restarts: Record<string, RestartProgress>;
 }
 
+/** Present once a cluster's hosts have the policy, if their application must restart. */
+export interface LaneRestart {
+  /** The ID that its job gets. */
+  id: string;
+  /** The lane's result so far. */
+  state: "done" | "failed" | "refused";
+  message: string | null;
+  nodes: string[];
+  /** The plan to which a rollback returns. Null if there is none with other settings. */
+  planId: string | null;
+  failedOn?: string;
+}
+
 /** A step's `data`. */
 export interface LaneData {
   cluster: string | null;
@@ -67,6 +80,7 @@ export interface LaneData {
   before?: Record<string, { generation: number; services: Record<string, Baseline> }>;
   services?: WatchResult[];
   databases?: LaneDatabases;
+  restart?: LaneRestart;
   rollback?: RollbackRequest;
 }
 

@@ -4,6 +4,7 @@ import { randomUUID } from "node:crypto";
 import type { AuditEvent } from "@bulkhead/core/audit";
 import { getOwn, render, verbatim } from "@bulkhead/core/fleet";
 import { type NodePolicy, needsReleaseOf } from "@bulkhead/core/plan";
+import { sayRestart } from "@bulkhead/core/releases";
 import type { Db, JobRow, JobStepRow } from "@bulkhead/db";
 import { systemEvent } from "../../base/audit-events.ts";
 import type { ChangeFeed } from "../../base/change-feed.ts";
@@ -23,6 +24,7 @@ import type { JobRunner } from "../jobs/job-runner.ts";
 import type { AgentHub, BundleResult } from "../nodes/links/hub.ts";
 import type { NewestBundles } from "../nodes/newest-bundles.ts";
 import { Delivery } from "./delivery.ts";
+import { type StartRestart, withApplication } from "./lane-application.ts";
 import { type ApplySettings, storedResult, withDatabases } from "./lane-databases.ts";
 import { type LaneResult, LaneRun, type LaneServices, reconnectWithinMs } from "./lane-run.ts";
 import { say } from "./messages.ts";
@@ -48,6 +50,8 @@ export class Rollouts implements JobKind {
     "No more nodes are sent the new policy. Nodes that already have it keep it, and the change stays in the fleet file.";
   /** Set by the feature `databases`, before any job runs. */
   applySettings: ApplySettings = async () => ({ result: "done" });
+  /** Set by the feature `restarts`, before any job runs. */
+  startRestart: StartRestart = async () => {};
   readonly #options: RolloutOptions;
   readonly #delivery: Delivery;
   /** By job ID. */
@@ -109,8 +113,9 @@ export class Rollouts implements JobKind {
   async #runLane(job: Job, step: JobStepRow, rollout: Rollout & { connectMs: number }): Promise<StepResult> {
     if (!laneDataOf(step).rollback) {
       const sent = storedResult(step) ?? (await this.#rollOut(job, step, rollout));
-      const { applySettings } = this;
-      const ended = await withDatabases({ ...this.#options, ...rollout, job, step, applySettings }, sent);
+      const { applySettings, startRestart } = this;
+      const lane = { ...this.#options, ...rollout, job, step, applySettings, startRestart };
+      const ended = await withApplication(lane, await withDatabases(lane, sent));
       const { lastGoodPlanId: planId, services, ...result } = ended;
       const data = { ...laneDataOf(step), services };
       if (planId === undefined || !inputOf(job.row).rollback) return { ...result, data };
@@ -149,6 +154,10 @@ export class Rollouts implements JobKind {
   status(_job: Job, step: JobStepRow): StepStatus | null {
     const activity = laneDataOf(step).databases?.activity;
     if (activity) return { text: verbatim(activity) };
+    const restart = this.#options.runner.get(laneDataOf(step).restart?.id ?? "");
+    const host = restart?.row.steps.find(({ state }) => state === "running");
+    const status = host && restart?.statusOf(host);
+    if (host && status) return { ...status, text: sayRestart("step", host.name, render(status.text)) };
     const lane = this.#lanes.get(step);
     return lane ? { text: lane.status } : null;
   }

@@ -40,7 +40,13 @@ export function outcomeOf(
   finished: readonly DeploymentRow[],
 ): DeploymentOutcome {
   const lanes = steps.map(laneDataOf);
+  const failedRestarts = lanes.flatMap(({ cluster, restart }) =>
+    restart?.failedOn === undefined || cluster === null
+      ? []
+      : { cluster, job: restart.id, node: restart.failedOn },
+  );
   return {
+    ...(failedRestarts.length > 0 && { failedRestarts }),
     services: lanes.flatMap(({ services = [] }) =>
       services.map(({ cluster, name, result, text, log }) => ({ cluster, name, result, text, log })),
     ),
@@ -73,6 +79,8 @@ function progressOf(nodes: Nodes, steps: readonly JobStepRow[], queue: Queue | n
   const restarts = steps.filter(isUnfinished).flatMap((step) => laneDataOf(step).databases?.activity ?? []);
   if (clusters.length === 0 && restarts.length > 0)
     return paragraph(...halts, queue?.text, ...restarts.map((text) => verbatim(text)));
+  if (clusters.length === 0 && steps.some((step) => isUnfinished(step) && laneDataOf(step).restart))
+    return paragraph(...halts, queue?.text, say("restarting-application"));
   const activity =
     clusters.length > 0
       ? say("rolling-back", clusters)

@@ -12,6 +12,8 @@ const shownMs = 3_600_000;
 const recentJobs = 50;
 type Options = LiveStateOptions & Pick<Base, "db" | "feed" | "log">;
 
+const isRolling = (kind: JobRow["kind"]): boolean => kind === "release" || kind === "restart";
+
 export class Halts {
   readonly #options: Options;
   /** By machine. */
@@ -29,9 +31,9 @@ export class Halts {
   }
 
   add(row: JobRow): void {
-    // A failed release is a problem only while it leaves a host out of service.
+    // A failed release or restart is a problem only while it leaves a host out of service.
     const isHalt = (step: JobStepRow): boolean =>
-      row.kind === "release" ? Boolean(dataOf(step).isLeftOut) && !isSuperseded(row, step) : hasFailed(step);
+      isRolling(row.kind) ? Boolean(dataOf(step).isLeftOut) && !isSuperseded(row, step) : hasFailed(step);
     for (const step of row.steps)
       if (isHalt(step) && !dataOf(step).isResolved) this.#open.set(nodeOf(step), { row, step });
   }
@@ -59,6 +61,7 @@ export class Halts {
         args: {
           node: nodeOf(step),
           isRelease: row.kind === "release",
+          ...(row.kind === "restart" && { isRestart: true }),
           job: row.id,
           isMaintenance: row.kind === "maintenance",
           stepMessage: step.message,
@@ -84,7 +87,7 @@ export class Halts {
     const isRetried = runningRuns(runner).some(
       // A release does not return a host that it finds out of service.
       ({ kind, startedAt, steps }) =>
-        kind !== "release" && startedAt > finishedAt && steps.some(({ name }) => name === nodeOf(step)),
+        !isRolling(kind) && startedAt > finishedAt && steps.some(({ name }) => name === nodeOf(step)),
     );
     const machine = machineOf(this.#options, nodeOf(step));
     if (isRetried || !machine) return true;

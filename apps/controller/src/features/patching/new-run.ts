@@ -53,6 +53,7 @@ export function planFacts(
 
 export interface NewRun
   extends Pick<JobRow, "kind" | "subject" | "title">,
+    Partial<Pick<JobRow, "id" | "parentId">>,
     Pick<PatchPlan, "request" | "refusals">,
     Pick<RunInput, "release"> {
   steps: NewStep[];
@@ -82,7 +83,7 @@ export async function createRun(
   const times = { startAt: new Date(startAt).toISOString(), endAt: new Date(endAt).toISOString() };
   const event = jobEvent(row, actor, {
     at,
-    action: `${job.kind === "drill" || job.kind === "release" ? job.kind : "patch"}.start`,
+    action: `${["drill", "release", "restart"].includes(job.kind) ? job.kind : "patch"}.start`,
   });
   const nodes = [...new Set(release ? row.steps.flatMap((step) => step.nodes) : namesOf(row.steps))];
   event.detail = { ...event.detail, ...(detail ?? settings), ...times, nodes };

@@ -17,7 +17,7 @@ import { say } from "./messages.ts";
 
 export const patchKinds = ["patch-run", "maintenance"] as const;
 /** The jobs that take machines out of service, and store them in this format. */
-export const runKinds = [...patchKinds, "drill", "release"] as const;
+export const runKinds = [...patchKinds, "drill", "release", "restart"] as const;
 
 export interface RunInput {
   settings: PatchSettings;

@@ -4,7 +4,12 @@ import type { JobRunner } from "../jobs/job-runner.ts";
 import { takenSteps } from "./live-state.ts";
 import { inputOf, nodeOf } from "./stored-run.ts";
 
-const reasons: Record<string, string> = { maintenance: "Maintenance", drill: "Drill", release: "Release" };
+const reasons: Record<string, string> = {
+  maintenance: "Maintenance",
+  drill: "Drill",
+  release: "Release",
+  restart: "Restart",
+};
 
 export function jobWindows(runner: JobRunner, now: number): MaintenanceWindow[] {
   return takenSteps(runner).flatMap(({ row, step, progress }) => {

@@ -42,6 +42,12 @@ const say = defineMessages({
       reason: "A worker's unit is stopped on all hosts but one.",
       fix: `Give the worker a unit of its own, or remove the unit from ${rule}.`,
     }),
+  "application-unit": (at: WorkerContext) =>
+    refusal("B-worker", objectsOf(at, "unit"), {
+      message: `Worker ${idOf(at)} runs ${at.worker.unit}, which the application needs on every host`,
+      reason: "A worker's unit is stopped on all hosts but one.",
+      fix: "Remove it from the application's units. A worker gets the application's environment anyway.",
+    }),
   "no-worker-priority": (at: WorkerContext, missing: string[]) =>
     refusal("R11", objectsOf(at, "priorities"), {
       about: missing,
@@ -88,6 +94,7 @@ function checkUnit(at: WorkerContext, earlier: readonly WorkerContext[]): Refusa
   return [
     ...earlier.filter(({ worker }) => isOwn(worker.unit)).map((other) => say("shared-unit", at, other)),
     ...rules.map(([rule]) => say("server-unit", at, rule)),
+    ...(at.wlbs.application?.units.some(isOwn) ? [say("application-unit", at)] : []),
   ];
 }
 

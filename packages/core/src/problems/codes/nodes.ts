@@ -75,6 +75,13 @@ export const nodeCodes = {
       "An update failed or hung, a machine did not come back, or something else became worse during the run.",
     fix: "Run `bulkhead jobs show ID`, and see [When a run halts](../guides/patching.md#when-a-run-halts).",
   },
+  "settings-differ": {
+    title: "A host's application does not have the deployed settings",
+    severity: "warn",
+    impact: "While the host is in service, its clients get the application with earlier settings or secrets.",
+    causes: "The host was down or in maintenance during a change, or the change was canceled or has failed.",
+    fix: "A host that was skipped restarts its application automatically. Otherwise run `bulkhead restart CLUSTER`.",
+  },
   "version-differs": {
     title: "A host does not have its cluster's version",
     severity: "warn",

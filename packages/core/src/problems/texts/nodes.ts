@@ -1,6 +1,6 @@
 /** The texts of the problems that any node can have. */
 import { fixWith } from "../../fixes/fix.ts";
-import { formatList, type LowDisk, type Refusal } from "../../fleet/index.ts";
+import { formatList, type LowDisk, type Refusal, shellWord } from "../../fleet/index.ts";
 import { plural } from "../../format/format.ts";
 import type { OfNode, ProblemText } from "./text.ts";
 
@@ -130,11 +130,17 @@ export const nodeTexts = {
     fix: "Check its storage, and look for errors with journalctl -k. If a backup has left it frozen, run fsfreeze --unfreeze on it.",
   }),
   "server-outdated": oldCodeText,
-  "patch-halted": (halt: Halt & { isRelease?: boolean }) =>
+  "patch-halted": (halt: Halt & { isRelease?: boolean; isRestart?: boolean }) =>
     haltText(
-      halt.isMaintenance ? "Maintenance halted" : `The ${halt.isRelease ? "release" : "patch run"} halted`,
+      halt.isMaintenance
+        ? "Maintenance halted"
+        : `The ${halt.isRelease ? "release" : halt.isRestart ? "restart" : "patch run"} halted`,
       halt,
     ),
+  "settings-differ": ({ node, cluster }: OfNode & { cluster: string }) => ({
+    message: `The application on ${node} has not restarted with the settings of ${cluster}.`,
+    fix: `Run bulkhead restart ${shellWord(cluster)}.`,
+  }),
   "version-differs": versionText,
   "drill-failed": (halt: Halt) => haltText("The drill failed", halt),
   "maintenance-overdue": ({ node, job, by, until }: OfNode & Record<"job" | "by" | "until", string>) => ({

@@ -1,6 +1,7 @@
 /** Agents that obey the commands of every kind of job, and know which of them really serve. */
 import type { PairCommand } from "@bulkhead/core/mscs";
 import { sampleGroupView } from "@bulkhead/core/mscs/testing/sample";
+import { type Application, pendingSettings, settingsId } from "@bulkhead/core/wlbs";
 import type { CommandResult, InventoryReport, ReleaseCall, ToController } from "@bulkhead/protocol";
 import type { Clock } from "@bulkhead/runtime";
 import { type Command, FakeAgent } from "../../../testing/fake-agent.ts";
@@ -60,6 +61,9 @@ export class SimulatedMachine extends FakeAgent {
   installed: InventoryReport["installed"];
   /** Its release script. Null if it has none. */
   script: ((call: ReleaseCall) => "done" | "failed") | null = () => "done";
+  settingsId: string | undefined;
+  /** Restarts its application with these settings. */
+  restart: (application: Application | undefined) => "done" | "failed" = () => "done";
   readonly #fleet: SimulatedFleet;
   readonly #updates = new Map<string | undefined, "done" | "failed">();
   #reported = "";
@@ -90,8 +94,13 @@ export class SimulatedMachine extends FakeAgent {
   }
 
   override get inventory(): FakeAgent["inventory"] {
-    const { release, installed } = this;
-    const inventory = { ...super.inventory, release, ...(installed && { installed }) };
+    const { release, installed, settingsId } = this;
+    const inventory = {
+      ...super.inventory,
+      release,
+      ...(installed && { installed }),
+      ...(settingsId && { settingsId }),
+    };
     if (!members.lb.includes(this.name)) return inventory;
     const state = this.isWorking ? "running" : "enabled";
     return {
@@ -157,6 +166,15 @@ export class SimulatedMachine extends FakeAgent {
     return state;
   }
 
+  #restartApplication(): "done" | "failed" {
+    const policy = this.bundles.find(({ generation }) => generation === this.generation)?.policy;
+    const application = policy?.service === "wlbs" ? policy.wlbs.application : undefined;
+    this.#fleet.onTouch(this, "install");
+    const state = this.restart(application);
+    this.settingsId = state === "done" ? settingsId(application) : pendingSettings;
+    return state;
+  }
+
   #obey({ verb, args }: Command): CommandResult {
     const ok = { code: "ok", message: "" } as const;
     if (verb === "patch.status") {
@@ -178,6 +196,8 @@ export class SimulatedMachine extends FakeAgent {
     if (["wlbs.start", "mscs.resume"].includes(action)) target.isStopped = false;
     if (verb === "node.update") this.release = newRelease();
     if (verb === "patch.start") this.#updates.set(args["id"], "done");
+    if (verb === "patch.release" && args["restart"] && !this.#updates.has(args["id"]))
+      this.#updates.set(args["id"], this.#restartApplication());
     if (verb === "patch.release" && !this.#updates.has(args["id"]))
       this.#updates.set(args["id"], this.#runScript(JSON.parse(args["call"] ?? "") as ReleaseCall));
     if (verb === "patch.reboot" && args["bootId"] === `${this.#boots}`)
