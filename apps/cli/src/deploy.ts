@@ -79,9 +79,19 @@ export async function runPlan(
     confirm: Boolean(plan.report.endings?.length),
   });
   const finished = wait ? await waitForDeployment(api, started) : started;
-  if (!session.json()) printReport(false, finished, deploymentText);
+  if (!session.json()) {
+    printReport(false, finished, deploymentText);
+    await printApplicationLogs(api, finished);
+  }
   if (finished.state === "refused" || finished.state === "failed") process.exitCode = 1;
   return finished;
+}
+
+async function printApplicationLogs(api: Api, { failedRestarts = [] }: DeploymentView): Promise<void> {
+  for (const { job, node } of failedRestarts) {
+    const { output } = await api.patch.output.query({ id: job, node });
+    if (output !== "") writeLine(`\nOn ${node}:\n${output.trimEnd().replaceAll(/^/gm, "  | ")}`);
+  }
 }
 
 /** A script cannot be asked, so it needs --yes for a removal, and to undo the work of others. */

@@ -10,6 +10,7 @@ import { countParser, timeParser } from "../option-values.ts";
 import { print, timeText } from "../output.ts";
 import type { Session } from "../session.ts";
 import { terminalWidth, writeLine } from "../terminal.ts";
+import { findApplicationLog } from "./application-log.ts";
 import { findServerLog } from "./database/server-log.ts";
 import { findWorkerLog } from "./worker-log.ts";
 
@@ -28,11 +29,11 @@ export function addNodesLogs(nodes: Command, session: Session): void {
   nodes
     .command("logs")
     .description(
-      "show a worker's or database's log, or a node's: those of Bulkhead's units and of the units in the fleet file",
+      "show an application's, worker's or database's log, or a node's: those of Bulkhead's units and of the units in the fleet file",
     )
     .argument(
       "<node>",
-      "a node, a worker, or a database's service, such as sql, for the log of its PostgreSQL server",
+      "a node, a cluster with an application, a worker, or a database's service, such as sql, for the log of its PostgreSQL server",
     )
     .option("-u, --unit <unit>", 'only this unit; "bulkhead nodes show" lists them')
     .option("-n, --lines <n>", `number of lines, up to ${linesMax}`, countParser(linesMax), 200)
@@ -42,7 +43,10 @@ export function addNodesLogs(nodes: Command, session: Session): void {
       nodes.createOption("-f, --follow", "keep printing new lines").default(false).conflicts("until"),
     )
     .action(async (name: string, { unit, lines, since, until, follow }: LogOptions) => {
-      const server = (await findWorkerLog(session, name, unit)) ?? (await findServerLog(session, name, unit));
+      const server =
+        (await findWorkerLog(session, name, unit)) ??
+        (await findApplicationLog(session, name, unit)) ??
+        (await findServerLog(session, name, unit));
       const query = {
         name,
         unit: unit ?? null,

@@ -5,10 +5,12 @@ import type { Command } from "commander";
 import { Failure } from "../failure.ts";
 import { loadNames } from "../fleet-names.ts";
 import { restartKinds } from "../name-arguments.ts";
-import { printReport } from "../output.ts";
+import { print, printReport } from "../output.ts";
 import type { Session } from "../session.ts";
+import { writeLine } from "../terminal.ts";
 import { databaseOf, groupNamed } from "./database/find.ts";
-import { reportJob } from "./database/job.ts";
+import { reportJob, watchJob } from "./database/job.ts";
+import { failedOutput } from "./patch/follow.ts";
 import { setExitCode } from "./wlbs/outcomes.ts";
 
 export function addRestart(program: Command, session: Session): void {
@@ -45,7 +47,10 @@ async function hasApplication(session: Session, name: string): Promise<boolean> 
 }
 
 async function restartApplication(session: Session, cluster: string): Promise<void> {
-  await reportJob(session, await session.api().releases.restart.mutate({ cluster }));
+  const api = session.api();
+  const job = await watchJob(session, await api.releases.restart.mutate({ cluster }));
+  if (session.json()) return print(true, job, String);
+  for (const line of await failedOutput(api, job)) writeLine(line);
 }
 
 async function restartDatabase(

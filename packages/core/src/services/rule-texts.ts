@@ -8,12 +8,13 @@ import { detailOf, details, having, is, linkFix, names, ownersOf, percent, share
 import type { NodeVerdict } from "./service.ts";
 import { explain } from "./status.ts";
 import { suspectFix } from "./suspect.ts";
-import { isServerFailure, unitFix, unitOf } from "./units.ts";
+import { applicationFix, isServerFailure, unitFix, unitOf } from "./units.ts";
 
 export interface RuleFacts {
   cluster: string;
   replaces: WlbsPolicy["replaces"];
   rule: PortRule;
+  applicationUnits?: readonly string[] | undefined;
   nodes: readonly NodeVerdict[];
   /** The number of different epochs among the hosts that own buckets. */
   epochs: number;
@@ -126,12 +127,27 @@ function unitDetails(rule: PortRule, nodes: readonly NodeVerdict[]): string {
   return unit && nodes.every(blamesUnit) ? `${unit} on ${details(nodes)}` : details(nodes);
 }
 
-function repairFix({ cluster, rule, nodes }: RuleFacts): Fix | string {
+function repairFix({
+  cluster,
+  rule,
+  nodes,
+  applicationUnits: [first, ...others] = [],
+}: RuleFacts): Fix | string {
   const unit = unitOf(rule);
   const broken = nodes.filter(blamesUnit).map(({ node }) => node);
+  // A port on which nothing listens is the fault of the rule's own server.
+  if (first && broken.length > 0 && !(unit && nodes.some(is("no-listener"))))
+    return applicationFix(cluster, [first, ...others, ...(unit ? [unit] : [])], broken);
   if (unit && broken.length > 0) return unitFix(cluster, unit, broken);
   const suspect = nodes.find((node) => node.suspect)?.suspect;
-  if (suspect) return suspectFix(suspect, names(nodes.filter((node) => node.suspect === suspect)));
+  const suspected = nodes.filter((node) => node.suspect === suspect);
+  if (suspect === "application" && first)
+    return applicationFix(
+      cluster,
+      [first, ...others],
+      suspected.map(({ node }) => node),
+    );
+  if (suspect) return suspectFix(suspect, names(suspected));
   const failing = having(nodes, "fails");
   const where = names(failing);
   if (failing.every(is("no-lease"))) return `Check the agent on ${where}: systemctl status bulkhead-agent.`;

@@ -38,7 +38,7 @@ export function judgeRule(policy: Cluster, rule: PortRule, hosts: readonly HostE
   const owners = hosts.filter((_, index) => (judged[index]?.share ?? 0) > 0);
   const epochs = new Set(owners.map(({ status }) => status?.epoch)).size;
   const applicationUnits = policy.application?.units;
-  const facts = { cluster: policy.cluster, replaces: policy.replaces, rule, nodes, epochs };
+  const facts = { cluster: policy.cluster, replaces: policy.replaces, rule, applicationUnits, nodes, epochs };
   const isReporting = hosts.some(({ isFresh }) => isFresh);
   const unit = unitOf(rule);
   const units = [...new Set([...(unit ? [unit] : []), ...(applicationUnits ?? [])])];

@@ -55,6 +55,23 @@ export function unitFix(cluster: string, unit: string, hosts: readonly string[])
   return { fix, repair: { advice: null, actions: [restart, log] } };
 }
 
+/** A failed probe does not show which of these units is at fault, so the fix has the log of each. */
+export function applicationFix(
+  cluster: string,
+  units: readonly [string, ...string[]],
+  hosts: readonly string[],
+): Fix {
+  const [node = ""] = hosts;
+  const others = [...new Set(units)].slice(1);
+  const { fix, repair } = unitFix(cluster, units[0], hosts);
+  const advice = `Start or repair the application on ${formatList(hosts)}.`;
+  const logs = others.map((unit) => ({ kind: "unitLog", node, unit }) as const);
+  return {
+    fix: `${advice} ${fix}${others.length > 0 ? ` Also check ${formatList(others)}.` : ""}`,
+    repair: { advice, actions: [...(repair?.actions ?? []), ...logs] },
+  };
+}
+
 export interface UnitVerdict {
   node: string;
   /** For example "web/http: connection refused". */

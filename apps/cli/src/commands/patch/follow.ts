@@ -60,7 +60,7 @@ async function nextView(session: Session, id: string): Promise<JobView> {
   }
 }
 
-async function failedOutput(api: Api, { id, steps }: JobView): Promise<string[]> {
+export async function failedOutput(api: Api, { id, steps }: JobView): Promise<string[]> {
   const node = steps.find(({ state }) => state === "failed")?.name;
   return node === undefined ? [] : lastOutput(id, node, (await api.patch.output.query({ id, node })).output);
 }

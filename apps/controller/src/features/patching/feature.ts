@@ -40,7 +40,7 @@ export async function startPatching(
   base: Base,
   {
     secrets,
-    nodes: { hub, confirmations, safety },
+    nodes: { hub, confirmations, safety, readLogs },
     services: { monitor },
     serviceHistory: { periods },
     jobs: { runner },
@@ -50,7 +50,18 @@ export async function startPatching(
   }: Uses,
 ): Promise<PatchingFeature> {
   const secretsOn = (node: string) => secrets.namedSecrets.valuesOn(node);
-  const options = { ...base, hub, confirmations, monitor, periods, runner, snapshots, commands, secretsOn };
+  const options = {
+    ...base,
+    hub,
+    confirmations,
+    monitor,
+    periods,
+    runner,
+    snapshots,
+    commands,
+    secretsOn,
+    readLogs,
+  };
   safety.answerWith((node, disruption) => {
     const fleet = patchFleet(options, null);
     const machine = fleet.machine(node);

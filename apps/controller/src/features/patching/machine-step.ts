@@ -23,6 +23,7 @@ import type { Job, StepResult, StepStatus } from "../jobs/job-kind.ts";
 import type { Polled } from "../jobs/poll.ts";
 import { type CredentialsOptions, currentGrant } from "../people/credentials.ts";
 import type { PeriodLog } from "../service-history/period-log.ts";
+import { type ApplicationLogOptions, storeApplicationLog } from "./application-log.ts";
 import { type LiveStateOptions, machineOf, patchFleet } from "./live-state.ts";
 import { MachineWatch, type MachineWatchOptions } from "./machine-watch.ts";
 import { say } from "./messages.ts";
@@ -36,7 +37,11 @@ import {
 } from "./node-commands.ts";
 import { dataOf, inputOf, nodeOf, type RunInput, runStateOf } from "./stored-run.ts";
 
-export interface MachineStepOptions extends LiveStateOptions, NodeCommandOptions, MachineWatchOptions {
+export interface MachineStepOptions
+  extends LiveStateOptions,
+    NodeCommandOptions,
+    MachineWatchOptions,
+    Pick<ApplicationLogOptions, "readLogs"> {
   periods: Pick<PeriodLog, "recorded">;
   health: Pick<Health, "message">;
   db: Pick<Db, "jobs"> & CredentialsOptions["db"];
@@ -153,6 +158,7 @@ async function carryOut(
   const decision = watch.decide(machine);
   switch (decision?.kind) {
     case "end":
+      if (decision.state === "failed" && progress?.isChanged) await storeApplicationLog(options, step);
       return { result: await resultOf(options, { job, step }, decision) };
     case "store": {
       const more = await work.beforeStore?.(decision.progress);

@@ -127,8 +127,33 @@ it("rolls a secret's new value out, and goes back to the earlier value", async (
   await fleet.rig.mutate("secrets.set", { name: "mode", value: "second value" });
   restarts = [];
   failing = [`web-1 ${reference("@2")}`];
-  expect(await deploy(reference(""))).toMatchObject({ state: "failed", rollbacks: [{ state: "done" }] });
+  const message = "cannot log in with second value";
+  fleet.machine("web-1").journal = [{ at: 1, priority: 3, source: "shop", message, isCut: false }];
+  const deployment = await deploy(reference(""));
+  expect(deployment).toMatchObject({ state: "failed", rollbacks: [{ state: "done" }] });
+  const { job: id, node } = deployment.failedRestarts![0]!;
+  const { output } = (await fleet.rig.query<{ output: string }>("patch.output", { id, node })).data;
+  expect(output).toMatch(/^The log of shop.service:\ncannot log in with \S+\n$/);
+  expect(output).not.toContain("second value");
+  // Viewers can read the deployment, but no logs.
+  expect(JSON.stringify(deployment)).not.toContain("cannot log in");
   expect(restarts).toEqual([...failing, `web-1 ${reference("@1")}`]);
+  await expectAllServing();
+});
+
+it("points the problem of a failing host at the application, with its log", async () => {
+  const host = fleet.machine("web-2");
+  host.journal = [{ at: 1, priority: 3, source: "shop", message: "out of memory", isCut: false }];
+  host.isBroken = true;
+  await fleet.until(async () => {
+    const { services } = (await fleet.rig.query<FleetSnapshot>("fleet.snapshot")).data;
+    expect(services.find(({ id }) => id === "web/http")).toMatchObject({
+      applicationUnits: ["shop.service"],
+      fix: expect.stringContaining("--unit shop.service"),
+      log: ["out of memory"],
+    });
+  });
+  host.isBroken = false;
   await expectAllServing();
 });
 

@@ -2,7 +2,7 @@
 import type { Service } from "@bulkhead/core/services";
 import type { Base } from "../../base/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
-import { readServerLog } from "./server-log.ts";
+import { readServerLogs } from "./server-log.ts";
 
 const refreshMs = 10_000;
 /** An outage of a whole fleet must not ask all of its hosts at once. */
@@ -12,7 +12,7 @@ type Options = Pick<Base, "clock" | "feed" | "failures"> & Pick<NodesFeature, "r
 
 interface Source {
   node: string;
-  unit: string;
+  units: string[];
 }
 
 interface Entry {
@@ -20,9 +20,13 @@ interface Entry {
   dueAt: number;
 }
 
-const sourceOf = ({ repair }: Service): Source | undefined =>
-  repair?.actions.find((action) => action.kind === "unitLog");
-const keyOf = ({ node, unit }: Source): string => `${node} ${unit}`;
+function sourceOf({ repair }: Service): Source | undefined {
+  const logs = repair?.actions.filter((action) => action.kind === "unitLog") ?? [];
+  const [first] = logs;
+  return first && { node: first.node, units: logs.map(({ unit }) => unit) };
+}
+
+const keyOf = ({ node, units }: Source): string => `${node} ${units.join()}`;
 
 export class UnitLogs {
   readonly #options: Options;
@@ -55,10 +59,10 @@ export class UnitLogs {
     const { readLogs, clock, feed } = this.#options;
     const entry = { log: this.#entries.get(keyOf(source))?.log ?? [], dueAt: Number.POSITIVE_INFINITY };
     this.#entries.set(keyOf(source), entry);
-    const answer = await readServerLog(readLogs, source);
+    const lines = await readServerLogs(readLogs, source);
     entry.dueAt = clock.monotonicMs() + refreshMs;
-    if (!answer) return;
-    entry.log = answer.lines;
+    if (!lines) return;
+    entry.log = lines;
     feed.notify();
   }
 }

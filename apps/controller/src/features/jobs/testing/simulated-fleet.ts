@@ -62,6 +62,8 @@ export class SimulatedMachine extends FakeAgent {
   /** Its release script. Null if it has none. */
   script: ((call: ReleaseCall) => "done" | "failed") | null = () => "done";
   settingsId: string | undefined;
+  /** The log of every unit. */
+  journal: object[] = [];
   /** Restarts its application with these settings. */
   restart: (application: Application | undefined) => "done" | "failed" = () => "done";
   readonly #fleet: SimulatedFleet;
@@ -188,6 +190,7 @@ export class SimulatedMachine extends FakeAgent {
     }
     if (verb === "patch.check" && args["update"] === "release" && !this.script)
       return { code: "refused", message: "/etc/bulkhead/release does not exist." };
+    if (verb === "node.logs") return { ...ok, data: { entries: this.journal, hasMore: false } };
     const order = verb === "mscs.order" ? (JSON.parse(args["order"] ?? "") as PairCommand) : null;
     const target = (order && this.#fleet.machines.get(order.object.name)) ?? this;
     const action = order ? `mscs.${order.verb}` : verb;
