@@ -365,6 +365,8 @@ export class Agent {
       this.#reporter.event("bundle.refused", `from ${from}: ${line}`, refusal.objects);
     } else this.#options.log.info({ generation, from, service: this.#policies.service }, "bundle applied");
     this.#frontUnits?.nudge();
+    // The deployment reads from the inventory whether the application must restart.
+    if (this.#policies.frontPolicy?.application) this.#reporter.inventoryChanged();
     if (this.#policies.mustRestart) this.#options.onReleased();
     return outcome;
   }

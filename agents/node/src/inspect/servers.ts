@@ -9,7 +9,7 @@ import { outputOf } from "./output.ts";
 const serversMax = 512;
 
 /** A container runtime or a user's own systemd decides whether these start. */
-const foreignUnits = /^(unknown$|user@|docker|containerd|libpod-|cri-|crio-|machine-|lxc)/;
+export const foreignUnits = /^(unknown$|user@|docker|containerd|libpod-|cri-|crio-|machine-|lxc)/;
 
 export async function listeningServers(
   run: RunCommand,

@@ -14,6 +14,7 @@ import { whoAnswers } from "../machine/network.ts";
 import { postgresClusters, preparedServices } from "../machine/software.ts";
 import { localAddresses } from "../machine/system.ts";
 import { listeningServers } from "./servers.ts";
+import { upstreamUnits } from "./upstreams.ts";
 import { firstUrl, probedAddress, visitSite } from "./visit.ts";
 
 /** `vips` are the virtual IPs that the machine already serves. */
@@ -49,6 +50,7 @@ export async function surveyMachine(
       program,
       ...(state !== "unknown" && isServerUnit(unit) && { unit }),
     })),
+    upstreamUnits: await upstreamUnits(root, found, runOutsideSandbox),
     hasHomePage: servers.some(({ port }) => port === 80) && (await hasHomePage()),
     postgresql: postgresClusters(root),
     addressHolder: answers[0]?.mac ?? null,

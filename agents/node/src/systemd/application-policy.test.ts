@@ -66,9 +66,14 @@ it.each([
   ["active", false],
 ])("starts a joining host's application that is %s: %s", async (given, isStarted) => {
   state = given;
-  await apply(shop({}), true);
+  await apply(shop({ A: "1" }), true);
   expect(calls.includes("restart --no-block shop.service")).toBe(isStarted);
   expect(readSettings(paths.activeSettings)?.id === readSettings(paths.wantedSettings)?.id).toBe(isStarted);
+});
+
+it("needs no restart for an application without variables", async () => {
+  await apply(shop({}));
+  expect(readSettings(paths.activeSettings)).toEqual(readSettings(paths.wantedSettings));
 });
 
 it("removes the secrets from a host that leaves", async () => {

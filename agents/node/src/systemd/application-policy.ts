@@ -31,7 +31,9 @@ export async function applyApplication(applied: AppliedPolicy, host: Host): Prom
   await writeSettings(paths.wantedSettings, wanted);
   // There are no earlier settings to keep, and a new worker or a release needs these now.
   const isFirst = readSettings(paths.activeSettings) === null;
-  if (isFirst) await activate(paths, { ...wanted, id: pendingSettings });
+  // Naming the units of a running application changes nothing for them.
+  const isInEffect = Object.keys(wanted.environment).length === 0;
+  if (isFirst) await activate(paths, isInEffect ? wanted : { ...wanted, id: pendingSettings });
   await updateDropIns(paths, systemctl);
   if (isFirst && host.isJoining) await startUnits(wanted, host);
 }

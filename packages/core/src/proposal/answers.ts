@@ -21,6 +21,8 @@ export interface Answers {
   url: string;
   /** Any host can serve a visitor who is logged in. */
   sharesSessions: boolean;
+  /** The units behind a new cluster's web server. Default: those that its hosts have found. */
+  applicationUnits?: string[];
   /** The systemd unit of another service. */
   unit: string;
   /** Another service keeps nothing on its node's disk that it would miss after a failover. */
@@ -42,7 +44,7 @@ export interface Site {
 
 /** Why an answer doesn't work, with the fix. */
 export interface Objection {
-  answer: Exclude<keyof Answers, "kind" | "sharesSessions">;
+  answer: Exclude<keyof Answers, "kind" | "sharesSessions" | "applicationUnits">;
   message: string;
 }
 

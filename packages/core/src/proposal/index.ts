@@ -3,6 +3,7 @@
 export * from "../mscs/fencing/forms.ts";
 export { subnetHint, typedAddress } from "./address.ts";
 export * from "./answers.ts";
+export { foundApplication } from "./application.ts";
 export * from "./host.ts";
 export * from "./machines.ts";
 export * from "./propose.ts";

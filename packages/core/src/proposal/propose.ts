@@ -16,6 +16,7 @@ import { attemptParameter } from "../mscs/index.ts";
 import { secretReference } from "../secrets/index.ts";
 import { addressProblem, typedAddress } from "./address.ts";
 import { type Answers, type Objection, type Site, surveyOf } from "./answers.ts";
+import { foundApplication } from "./application.ts";
 import {
   canFenceWith,
   checkMachines,
@@ -217,6 +218,8 @@ function withAddress(site: Site, chosen: Chosen): PlainMap {
     const own = dedicatedAddress(machine, addressOf(address));
     return [machine.name, { id: at + 1, dedicatedIp: own && cidrText(own) }];
   });
+  const units =
+    chosen.applicationUnits ?? foundApplication(site, { ...chosen, machines: chosen.names }) ?? [];
   return {
     vips: [address],
     mode: "direct",
@@ -224,6 +227,7 @@ function withAddress(site: Site, chosen: Chosen): PlainMap {
     heartbeat: timersFor(machines).front.preset,
     hosts: Object.fromEntries(hosts),
     rules: page ? { site: siteRule(site, chosen, page) } : Object.fromEntries(rulesFor(site, chosen)),
+    ...(units.length > 0 && { application: { units } }),
   };
 }
 

@@ -41,6 +41,8 @@ export const survey = z.object({
   lacksFenceAgents: rows(name).exactOptional(),
   /** The TCP servers that clients of a new address would reach. */
   servers: rows(z.object({ port: count, program: name, unit: name.exactOptional() })),
+  /** The units to which its web server passes requests. Absent before agent level 2. */
+  upstreamUnits: rows(name).exactOptional(),
   /** Whether a request for / on port 80 succeeds. */
   hasHomePage: z.boolean(),
   /** The major version of each database cluster. */

@@ -42,8 +42,10 @@ export function settingsId(application: Application | undefined): string | undef
 /** A host reports this ID while its units have not started with their settings. */
 export const pendingSettings = "pending";
 
+export const isApplicationUnit = (unit: string): boolean => isWorkerUnit(unit) && !unit.endsWith(".timer");
+
 function checkUnit(text: string): FieldError[] {
-  if (isWorkerUnit(text) && !text.endsWith(".timer")) return [];
+  if (isApplicationUnit(text)) return [];
   const fix = "Name a service of your application, for example shop.service.";
   return [{ message: `${JSON.stringify(text)} cannot be a unit of the application`, fix }];
 }

@@ -17,11 +17,16 @@ const nodes = [1, 2].map((number) => ({
 interface Run {
   flags?: SiteFlags;
   isTerminal?: boolean;
+  /** What each host finds behind its web server. */
+  upstreams?: string[][];
   /** The hosts' answers to each try of the URL. */
   visits?: Parameters<typeof servingSite>[1][];
 }
 
-async function answer(typed: string[], { flags = {}, isTerminal = false, visits = [] }: Run = {}) {
+async function answer(
+  typed: string[],
+  { flags = {}, isTerminal = false, visits = [], upstreams = [] }: Run = {},
+) {
   const asked: string[] = [];
   const said: string[] = [];
   const dialog = {
@@ -38,7 +43,10 @@ async function answer(typed: string[], { flags = {}, isTerminal = false, visits 
     nodes: {
       list: { query: async () => nodes },
       survey: {
-        query: async ({ url }: { url?: string }) => servingSite({}, url ? visits.shift() : {}).surveys,
+        query: async ({ url }: { url?: string }) =>
+          servingSite({}, url ? visits.shift() : {}).surveys.map((each, at) =>
+            "survey" in each ? { ...each, survey: { ...each.survey, upstreamUnits: upstreams[at] } } : each,
+          ),
       },
     },
   } as unknown as Api;
@@ -114,4 +122,25 @@ it.each<[SiteFlags, string]>([
   [{ siteUrl: ["a.example.org", "b.example.org"] }, "Each --site-url needs a new website"],
 ])("refuses %j", async (flags, message) => {
   await expect(answer(["", address], { flags })).rejects.toThrow(message);
+});
+
+it("names the unit that all hosts have found behind the web server", async () => {
+  const upstreams = [
+    ["blog.service", "nginx.service", "shop.service"],
+    ["nginx.service", "shop.service"],
+  ];
+  const { yaml } = await answer(["", address], { upstreams });
+  expect(yaml).toMatch(/application:[\s{]+units:[\s[-]+shop.service/);
+  expect(yaml).not.toContain("blog");
+});
+
+it("asks a person for a unit that was not found, but no script", async () => {
+  const upstreams = [[], []];
+  expect((await answer(["", address], { upstreams })).yaml).not.toContain("application");
+  const { asked, yaml } = await answer(["", address, "none", "ssh", "shop", "n"], {
+    upstreams,
+    isTerminal: true,
+  });
+  expect(asked).toContain("Enter the name of a systemd service, such as shop.service.");
+  expect(yaml).toMatch(/application:[\s{]+units:[\s[-]+shop/);
 });

@@ -11,6 +11,7 @@ import {
   fenceKinds,
   fenceQuestions,
   fenceTestText,
+  foundApplication,
   haveWatchdogs,
   idleMachines,
   likelyKind,
@@ -126,7 +127,11 @@ async function askForService(tools: Tools, site: Site): Promise<Proposal | null>
     else if (kind !== "website") return result;
     else if (trial && (await sites.wantsOtherPage(trial))) next = "url";
     else {
-      const final = proposeService({ ...site, surveys }, { ...answers, ...(await sites.sessions()) });
+      const application = await sites.application(foundApplication({ ...site, surveys }, answers));
+      const final = proposeService(
+        { ...site, surveys },
+        { ...answers, ...application, ...(await sites.sessions()) },
+      );
       if ("file" in final) return final;
     }
   }

@@ -1,5 +1,7 @@
-/** The flags and questions about a website's URL and sessions in `bulkhead init`. */
+/** The flags and questions about a website's URL, application and sessions in `bulkhead init`. */
 
+import { isApplicationUnit } from "@bulkhead/core/fields";
+import { formatList } from "@bulkhead/core/fleet";
 import { type Answers, readSiteUrl, type SiteTrial, urlToTry } from "@bulkhead/core/proposal";
 import { Failure } from "../../failure.ts";
 import type { Dialog } from "./dialog.ts";
@@ -60,6 +62,22 @@ export class SiteQuestions {
   /** Whether the admin wants to enter another URL after a warning about the page. */
   async wantsOtherPage({ isDoubtful }: SiteTrial): Promise<boolean> {
     return this.#canAsk && isDoubtful && !(await this.#dialog.confirm("Use this page anyway?", true));
+  }
+
+  /** `found`: see `foundApplication`. */
+  async application(found: string[] | null): Promise<Pick<Answers, "applicationUnits">> {
+    if (found?.length) this.#dialog.say(`The application behind the web server is ${formatList(found)}.`);
+    if (found?.length !== 0 || !this.#canAsk) return {};
+    for (;;) {
+      const typed = await this.#dialog.ask(
+        'Which systemd unit runs the application behind the web server, or "none"?',
+        "none",
+      );
+      if (/^(none|no|n)$/i.test(typed)) return {};
+      const applicationUnits = typed.split(/[\s,]+/).filter(Boolean);
+      if (applicationUnits.every(isApplicationUnit)) return { applicationUnits };
+      this.#dialog.object("Enter the name of a systemd service, such as shop.service.");
+    }
   }
 
   async sessions(): Promise<Pick<Answers, "sharesSessions">> {
