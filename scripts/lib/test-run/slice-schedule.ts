@@ -41,6 +41,14 @@ export const codeOfSlices: readonly [names: RegExp, paths: readonly string[]][] 
     ["agents/node/src/patch", ...core("patching"), ...features("patching", "jobs")],
   ],
   [/^application/, ["agents/wlbs/src/workers", ...core("releases"), ...features("releases")]],
+  [
+    /^application-settings$/,
+    [
+      "agents/node/src/systemd",
+      "docs/guides/application-settings.md",
+      ...features("deployments", "restarts"),
+    ],
+  ],
   [/drill$/, [...core("drills"), ...features("drills")]],
   [/^(rollback|crash|random-jobs)$/, [...core("deployments", "doctor"), ...features("deployments")]],
   [/^(truth|coverage-)/, [...core("services", "outside"), ...features("services")]],

@@ -395,6 +395,11 @@ export const slices: readonly Part[] = [
     files: ["releases.long"],
     programs: systemBuilder,
   }),
+  slice("application-settings", "Gitea's settings and secrets are changed, while it is used", {
+    folder: "application",
+    files: ["settings.long"],
+    programs: systemBuilder,
+  }),
   slice("manual-tutorial", "The commands whose output the tutorial shows", {
     folder: "manual",
     files: ["tutorial.long"],
