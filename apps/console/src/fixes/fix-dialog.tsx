@@ -100,6 +100,8 @@ function DialogOf({ action, onClose }: Props) {
       return dialog(<TestContact action={action} onClose={onClose} />);
     case "restartUnit":
       return dialog(<RestartUnit action={action} onClose={onClose} />);
+    case "restartApplication":
+      return dialog(<RestartApplication action={action} onClose={onClose} />);
     case "addUnit":
       return dialog(<AddUnit action={action} onClose={onClose} />);
     default:
@@ -185,6 +187,22 @@ function RestartUnit({ action, onClose }: Props<"restartUnit">) {
       waiting="Restarting"
       command={restart}
       onSend={() => restart.mutate({ cluster, unit, host, confirm })}
+      onClose={onClose}
+    />
+  );
+}
+
+function RestartApplication({ action, onClose }: Props<"restartApplication">) {
+  const restart = useMutation(useTRPC().releases.restart.mutationOptions({ onSettled: useRefreshJobs() }));
+  if (restart.data) return <JobPanel id={restart.data.id} />;
+  return (
+    <ActionForm
+      lines={[harmless("Each host in turn is drained, restarts the application, and returns to service.")]}
+      shell={describeAction(action).command}
+      button="Restart"
+      waiting="Sending"
+      command={restart}
+      onSend={() => restart.mutate({ cluster: action.cluster })}
       onClose={onClose}
     />
   );

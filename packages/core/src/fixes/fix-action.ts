@@ -69,6 +69,7 @@ export type FixAction =
   | { kind: "unitLog"; node: string; unit: string }
   /** Sets `unit` on these port rules. */
   | { kind: "addUnit"; cluster: string; rules: string[]; unit: string }
+  | { kind: "restartApplication"; cluster: string }
   | { kind: "switch"; cluster: string }
   | { kind: "drill"; target: string }
   | DatabaseFixAction
@@ -106,6 +107,8 @@ export function describeAction(action: FixAction): FixStep {
     case "unitLog":
     case "addUnit":
       return unitStep(action);
+    case "restartApplication":
+      return step(["restart", action.cluster], `Restart the application of ${action.cluster}`);
     case "acceptAuditLog":
       return step(["audit", "accept", "--reason", "TEXT"], "Review and accept the log", "readLog");
     case "switch":

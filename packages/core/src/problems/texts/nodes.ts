@@ -1,6 +1,6 @@
 /** The texts of the problems that any node can have. */
 import { fixWith } from "../../fixes/fix.ts";
-import { formatList, type LowDisk, type Refusal, shellWord } from "../../fleet/index.ts";
+import { formatList, type LowDisk, type Refusal } from "../../fleet/index.ts";
 import { plural } from "../../format/format.ts";
 import type { OfNode, ProblemText } from "./text.ts";
 
@@ -139,7 +139,7 @@ export const nodeTexts = {
     ),
   "settings-differ": ({ node, cluster }: OfNode & { cluster: string }) => ({
     message: `The application on ${node} has not restarted with the settings of ${cluster}.`,
-    fix: `Run bulkhead restart ${shellWord(cluster)}.`,
+    ...fixWith`${{ kind: "restartApplication", cluster }}.`,
   }),
   "version-differs": versionText,
   "drill-failed": (halt: Halt) => haltText("The drill failed", halt),
