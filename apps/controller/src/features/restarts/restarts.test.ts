@@ -1,6 +1,7 @@
 /** Changes of an application's settings on a real controller and database, with simulated agents. Each case continues from the one before. */
 import type { DeploymentView, FleetSnapshot, JobView, PlanView } from "@bulkhead/api";
 import { startTestServer, type TestDatabase, type TestServer } from "@bulkhead/db/testing/database";
+import * as fc from "fast-check";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from "vitest";
 import { JobSimulation } from "../jobs/testing/job-simulation.ts";
 import { machineNames, members, simulatedYaml } from "../jobs/testing/simulated-fleet.ts";
@@ -184,6 +185,30 @@ it("restarts a host that has missed a change when it is back", async () => {
   await untilRestarted("web-2 gray");
   await ended(id);
   await expectAllServing();
+});
+
+it("ends with every host serving the fleet file's settings, in seeded random histories", async () => {
+  const change = fc.record({
+    fault: fc.constantFrom("none", "exit", "probe"),
+    host: fc.constantFrom(...members.web),
+    restartsAfterS: fc.option(fc.nat(40), { freq: 2 }),
+  });
+  let expected = "gray";
+  const history = await fc.sample(change, { seed: 98, numRuns: 6 });
+  for (const [round, { fault, host, restartsAfterS }] of history.entries()) {
+    const mode = `round-${round}`;
+    failing = fault === "exit" ? [`${host} ${mode}`] : [];
+    breaking = fault === "probe" ? [`${host} ${mode}`] : [];
+    const id = await start(mode);
+    if (restartsAfterS !== null) await fleet.pass(restartsAfterS).then(() => fleet.restart());
+    expect((await ended(id)).state, mode).toBe(fault === "none" ? "done" : "failed");
+    if (fault === "none") expected = mode;
+    for (const name of members.web)
+      expect(restarts.findLast((call) => call.startsWith(name)) ?? `${name} gray`).toBe(
+        `${name} ${expected}`,
+      );
+    await expectAllServing();
+  }
 });
 
 it("restarts the application without its environment when the file no longer names it", async () => {
