@@ -1,7 +1,7 @@
 /** Releases of an application: their plan, the migration, each host's turn, and the undo. See docs/guides/releases.md. */
 export { advanceRelease } from "./advance.ts";
 export { sayRelease } from "./messages.ts";
-export { advanceMigration } from "./migration.ts";
+export { advanceMigration, refuseNextMigration } from "./migration.ts";
 export { hasStopped, hostsToUndo, type ReleaseOutcome, releaseSummary } from "./outcome.ts";
 export * from "./plan.ts";
 export * from "./request.ts";

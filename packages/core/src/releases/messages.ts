@@ -1,5 +1,5 @@
 /** The messages about the steps and the result of a release. */
-import { defineMessages, formatList, shellWord } from "../fleet/index.ts";
+import { createRefusal, defineMessages, formatList, shellWord } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
 import { updateUnit } from "../patching/request.ts";
 
@@ -20,6 +20,18 @@ export const sayRelease = defineMessages({
   "migration-overdue": (node: string, ms: number) =>
     `The migration on ${node} is still running after ${duration(ms)}. It was not stopped. Inspect it there with systemctl status ${shellWord(updateUnit)}.`,
   "migration-silent": (node: string) => `${node} is not answering. Its migration may still be running.`,
+  "earlier-running": (node: string) =>
+    createRefusal("B-patch-unsafe", [["node", node]], {
+      message: `An earlier migration is still running on ${node}`,
+      reason: "Two migrations at once could damage the data.",
+      fix: `Wait for it. Inspect it there with systemctl status ${shellWord(updateUnit)}.`,
+    }),
+  "earlier-unknown": (node: string) =>
+    createRefusal("B-patch-unsafe", [["node", node]], {
+      message: `An earlier migration may still be running on ${node}`,
+      reason: `Its end was not seen, and ${node} is not answering. Two migrations at once could damage the data.`,
+      fix: `Bring ${node} back. If it is off for good, replace it, or remove it from the cluster and revoke it.`,
+    }),
 
   // One host.
   down: (node: string) => `${node} is not reporting, and was skipped.`,

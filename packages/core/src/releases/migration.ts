@@ -1,5 +1,5 @@
 /** Decides the next thing that a release does about its migration. The node runs a migration at most once, however often it is asked. */
-import { type Message, paragraph } from "../fleet/index.ts";
+import { type Message, paragraph, type Refusal, render } from "../fleet/index.ts";
 import { say } from "../patching/messages.ts";
 import type { Decision } from "../patching/progress.ts";
 import { blocked, ended, waiting } from "../patching/turn.ts";
@@ -40,4 +40,13 @@ export function advanceMigration(state: MigrationState): Exclude<Decision, { kin
   return isOverdue
     ? ended("failed", sayRelease("install-overdue", node, limitMs))
     : { kind: "send", action: "patch.start" };
+}
+
+/** Why no other migration may start. `report` is the answer of the last migration's node. Silence proves nothing. */
+export function refuseNextMigration(
+  node: string,
+  report: Pick<ScriptReport, "state"> | null,
+): Refusal | null {
+  if (report === null) return render(sayRelease("earlier-unknown", node));
+  return report.state === "running" ? render(sayRelease("earlier-running", node)) : null;
 }

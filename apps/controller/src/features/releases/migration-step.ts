@@ -41,7 +41,11 @@ export async function runMigration(options: Options, job: Job, step: JobStepRow)
       isCanceled: isInformed && row.canceledBy !== null,
       isOverdue: isInformed && now >= dueAt + limitMs,
     });
-    if (decision.kind === "end") return { result: { state: decision.state, message: decision.message } };
+    if (decision.kind === "end") {
+      const hasEnded = report !== null && report.state !== "running" && report.state !== "absent";
+      const data = { ...migrationDataOf(row), hasEnded };
+      return { result: { state: decision.state, message: decision.message, data } };
+    }
     if (report?.state === "running" && !hasBegun)
       await job.updateStep(step, { data: { ...migrationDataOf(row), hasBegun: true } });
     if (decision.kind !== "send") return { status: decision };
@@ -65,7 +69,11 @@ async function prepare(options: Options, job: Job, step: JobStepRow): Promise<Me
     const { version, current, migrationHost, refusals } = await planNow(options, request, null);
     if (version !== null && refusals.length === 0) {
       const target = { version, current, from: request.from };
-      const host = migrationHost !== null && { node: migrationHost, dueAt: clock.nowMs() };
+      const host = migrationHost !== null && {
+        node: migrationHost,
+        machineId: options.fleetCache.node(migrationHost)?.machineId,
+        dueAt: clock.nowMs(),
+      };
       await job.updateStep(step, { data: { ...migrationDataOf(job.row), target, ...host } });
       return { result: null };
     }

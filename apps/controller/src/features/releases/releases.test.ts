@@ -197,3 +197,28 @@ it("names a host with another version, and catches up only that host", async () 
   expect(calls).toEqual(["install 5 web-2"]);
   await expectAllServing("5");
 });
+
+it("starts no migration until the node of the last one says that it has ended", async () => {
+  const refusals = async (version: string | null): Promise<string[]> => {
+    const { data } = await fleet.rig.mutate<ReleasePlan>("releases.plan", { cluster: "web", version });
+    return data.refusals.map(({ message }) => message);
+  };
+  const host = fleet.machine("web-1");
+  host.updateState = "running";
+  const [slow, queued] = [await start("6", { updateTimeoutS: 10 }), await start("6")];
+  expect((await ended(slow)).message).toContain("still running after 10 s");
+  expect((await ended(queued)).message).toContain("An earlier migration is still running on web-1");
+  await fleet.restart();
+  expect(await refusals("6")).toEqual(["An earlier migration is still running on web-1"]);
+  expect(await refusals(null)).toEqual([]);
+  host.updateState = "silent";
+  expect(await refusals("6")).toEqual(["An earlier migration may still be running on web-1"]);
+  expect(calls).toEqual(["migrate 6 web-1"]);
+
+  host.updateState = null;
+  failing = ["migrate 6 web-1"];
+  expect((await release("6")).message).toContain("The migration failed on web-1.");
+  host.updateState = "silent";
+  expect(await refusals("6")).toEqual([]);
+  host.updateState = null;
+});

@@ -9,6 +9,7 @@ import { patchFleet } from "../patching/live-state.ts";
 import { say } from "../patching/messages.ts";
 import { createRun, type NewRun, type NewRunOptions } from "../patching/new-run.ts";
 import { nodeOf, type StepData } from "../patching/stored-run.ts";
+import { refuseMigration } from "./earlier-migration.ts";
 import { checkScript } from "./script-calls.ts";
 import type { Versions } from "./versions.ts";
 
@@ -50,7 +51,7 @@ async function plan(options: ReleaseOptions, request: ReleaseRequest): Promise<R
   return await planNow(options, { ...request, cluster }, holder && jobLabel(holder));
 }
 
-/** Also asks each host that would be changed whether it has the script. */
+/** Also asks whether the last migration has ended, and each host that would be changed whether it has the script. */
 export async function planNow(
   options: ReleaseOptions,
   request: ReleaseRequest,
@@ -62,6 +63,9 @@ export async function planNow(
   const hosts = (policy?.hosts ?? []).flatMap(({ node }) => fleet.machine(node) ?? []);
   const current = options.versions.get(cluster) ?? null;
   const planned = planRelease(request, { fleet, hosts, current, queuedBehind });
+  const isMigrating = planned.migrationHost !== null && queuedBehind === null;
+  const earlier = isMigrating ? await refuseMigration(options, cluster) : null;
+  if (earlier) return { ...planned, refusals: [...planned.refusals, earlier] };
   const asked = planned.machines.filter(({ skip }) => skip === null);
   const answers = asked.map(async ({ name }) => {
     const { outcome, message } = await checkScript(options, name, queuedBehind !== null);

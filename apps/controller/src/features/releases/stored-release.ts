@@ -9,6 +9,8 @@ export interface MigrationData extends StepData {
   /** When the migration was first due, and whether the node has reported it. */
   dueAt?: number;
   hasBegun?: boolean;
+  /** The node has reported its end. */
+  hasEnded?: boolean;
 }
 
 export interface HostData extends StepData {

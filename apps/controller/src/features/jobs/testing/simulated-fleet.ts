@@ -66,6 +66,8 @@ export class SimulatedMachine extends FakeAgent {
   journal: object[] = [];
   /** Restarts its application with these settings. */
   restart: (application: Application | undefined) => "done" | "failed" = () => "done";
+  /** Replaces the state of its updates. With `silent`, it gives none. */
+  updateState: "running" | "silent" | null = null;
   readonly #fleet: SimulatedFleet;
   readonly #updates = new Map<string | undefined, "done" | "failed">();
   #reported = "";
@@ -181,7 +183,9 @@ export class SimulatedMachine extends FakeAgent {
     const ok = { code: "ok", message: "" } as const;
     if (verb === "patch.status") {
       if (this.#isRebooting) return { code: "failed", message: "Rebooting." };
-      const state = this.#updates.get(args["id"]) ?? "absent";
+      if (this.updateState === "silent") return { code: "failed", message: "systemd does not respond." };
+      const result = this.#updates.get(args["id"]);
+      const state = result ? (this.updateState ?? result) : "absent";
       const output = state === "failed" ? "unpacking\nno such file\n" : "";
       return {
         ...ok,
