@@ -41,6 +41,8 @@ export interface MachineState {
   openConnections: number;
   /** Why the machine could not serve if it were in service, by a stable key. */
   defects: Record<string, Message>;
+  /** Keys of the defects that a probe has found. They keep clients away from a started host too. */
+  probed?: string[];
 }
 
 export interface Machine extends MachineState {
@@ -129,12 +131,16 @@ export function hostState(
     if (view && isUnfit(view) && health === "fails")
       defects.push([id, defect("rule-fails", host.node, id, detail)]);
   }
+  const probed = policy.rules
+    .filter(({ name }) => status.rules.some((view) => view.name === name && view.health === "failing"))
+    .map((rule) => ruleIdentity(policy, rule).id);
   // A drain that reaches its deadline stops the host before its workers have exited.
   const isStopping = status.state === "stopped" && status.workers?.some(({ phase }) => phase === "stopping");
   return {
     standing: isStopping ? "draining" : hostStandings[status.state],
     openConnections: status.drain?.openConnections ?? 0,
     defects: Object.fromEntries(defects),
+    ...(probed.length > 0 && { probed }),
   };
 }
 

@@ -86,6 +86,19 @@ describe("a host", () => {
   });
 });
 
+it("an undo leaves a host stopped if no probe would keep clients from its defect", () => {
+  const model = releasing();
+  const advance = model.advance;
+  model.advance = (progress, input) => {
+    if (progress?.phase !== "recover") return advance(progress, input);
+    const undoes = { progress, isReturned: true };
+    return advanceRelease(progress, input, { version: "2", isCatchUp: false, report: null, undoes });
+  };
+  model.onSend = (action) => (model.node("web-1").isBroken ||= action === "patch.start");
+  expect(model.run("web-1", releaseDefaults)).toMatchObject({ state: "failed", isLeftOut: true });
+  expect(model.now).toBeGreaterThan(300_000);
+});
+
 it("a plan names a host that is down", () => {
   const model = new ModelFleet();
   model.node("web-1").offUntil = Number.POSITIVE_INFINITY;

@@ -3,7 +3,7 @@ import { paragraph, verbatim } from "../fleet/index.ts";
 import { noteOutage, takeTurn } from "../patching/advance.ts";
 import { giveBack, newDefect, noteFailingClients, verify, withdraw } from "../patching/bring-back.ts";
 import { baselineOf } from "../patching/faults.ts";
-import { type PatchFleet, servicesOf } from "../patching/fleet.ts";
+import { type Machine, type PatchFleet, servicesOf } from "../patching/fleet.ts";
 import { say } from "../patching/messages.ts";
 import type { Decision, Progress, Watch } from "../patching/progress.ts";
 import { check, drain } from "../patching/take-out.ts";
@@ -27,6 +27,9 @@ export interface Installation {
 /** Shorter than in a patch run, because the probes run again before the host counts as healthy. */
 const steadiness = { steadyMs: 2_000, depth: "health" } as const;
 
+/** The release may have failed only because the application starts slowly, and the previous version is no faster. */
+const undoHealthTimeoutS = 300;
+
 /** Like `advance`. An undo ignores cancellation, and continues while clients fail. */
 export function advanceRelease(
   progress: Progress | null,
@@ -34,8 +37,10 @@ export function advanceRelease(
   installation: Installation,
 ): { decision: Decision; watch: Watch } {
   const isUndo = installation.undoes !== undefined;
+  const healthTimeoutS = Math.max(given.settings.healthTimeoutS, isUndo ? undoHealthTimeoutS : 0);
   const input = {
     ...given,
+    settings: { ...given.settings, healthTimeoutS },
     fleet: withoutDownPeers(given),
     known: null,
     isCanceled: given.isCanceled && !isUndo,
@@ -74,7 +79,7 @@ function phase(turn: Turn, progress: Progress, installation: Installation): Deci
     case "withdraw":
       return withdraw(turn, progress);
     default:
-      return abandon(turn, progress) ?? awaitProbes(turn, progress);
+      return abandon(turn, progress) ?? awaitProbes(turn, progress, installation);
   }
 }
 
@@ -176,7 +181,7 @@ function abandon(turn: Turn, progress: Progress): Decision | null {
   return isCanceled ? turn.leave(progress, say("canceled"), "canceled") : null;
 }
 
-function awaitProbes(turn: Turn, progress: Progress): Decision {
+function awaitProbes(turn: Turn, progress: Progress, { undoes }: Installation): Decision {
   const { machine, settings } = turn.input;
   // Asked for even while a probe fails, because it also ends the host's hold after repeated failures.
   const hasRechecked = turn.isConfirmed("installed", true, "health");
@@ -185,7 +190,15 @@ function awaitProbes(turn: Turn, progress: Progress): Decision {
   const why = (hasRechecked ? defect : null) ?? turn.unconfirmed;
   if (why === null) return waiting(say("checking-health"));
   const limitMs = settings.healthTimeoutS * 1000;
-  return turn.isOverdue(progress, limitMs)
-    ? turn.leave(progress, paragraph(say("unhealthy", machine.name, limitMs), why))
-    : waiting(paragraph(say("awaiting-health"), why));
+  if (!turn.isOverdue(progress, limitMs)) return waiting(paragraph(say("awaiting-health"), why));
+  const failure = paragraph(say("unhealthy", machine.name, limitMs), why);
+  return undoes && canAwaitProbesStarted(machine, progress)
+    ? turn.enter(progress, "return", { halt: paragraph(failure, sayRelease("serves-later")) })
+    : turn.leave(progress, failure);
+}
+
+/** A started host gets no clients while its probes fail, and needs no admin once they pass. Other defects would reach clients. */
+function canAwaitProbesStarted(machine: Machine, progress: Progress): boolean {
+  const defects = [...progress.defects, ...(machine.probed ?? [])];
+  return progress.before === "serving" && newDefect(machine, { ...progress, defects }) === null;
 }

@@ -222,3 +222,22 @@ it("starts no migration until the node of the last one says that it has ended", 
   expect(await refusals("6")).toEqual([]);
   host.updateState = null;
 });
+
+it("waits in an undo for a host that starts slowly", async () => {
+  breaking = ["install 7 web-1", "install 5 web-1"];
+  const id = await start("7");
+  await untilCalled("install 5 web-1");
+  await fleet.pass(100);
+  expect(fleet.machine("web-1").isStopped).toBe(true);
+  fleet.machine("web-1").isBroken = false;
+  expect((await ended(id)).message).toContain("web-1 went back to 5.");
+  await expectAllServing("5");
+});
+
+it("starts a host whose probes outlast the undo, so that it serves once they pass", async () => {
+  breaking = ["install 7 web-1", "install 5 web-1"];
+  expect((await release("7")).message).toContain("It gets clients as soon as its probes pass.");
+  fleet.machine("web-1").isBroken = false;
+  await fleet.settle();
+  await expectAllServing("5");
+});
