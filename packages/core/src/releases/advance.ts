@@ -12,6 +12,7 @@ import { gate, reasonToHalt } from "../patching/work.ts";
 import { sayRelease } from "./messages.ts";
 import { hasVersion } from "./request.ts";
 import { type ScriptReport, scriptFailure } from "./script-report.ts";
+import { withoutWorkers } from "./workers.ts";
 
 export interface Installation {
   /** Null restarts the application instead. */
@@ -41,7 +42,7 @@ export function advanceRelease(
   const input = {
     ...given,
     settings: { ...given.settings, healthTimeoutS },
-    fleet: withoutDownPeers(given),
+    fleet: isUndo ? withoutWorkers(withoutDownPeers(given)) : withoutDownPeers(given),
     known: null,
     isCanceled: given.isCanceled && !isUndo,
     isHeld: given.isCanceled && !isUndo,

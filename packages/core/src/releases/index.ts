@@ -7,3 +7,10 @@ export * from "./plan.ts";
 export * from "./request.ts";
 export { haltedStep, restartSummary, sayRestart } from "./restart.ts";
 export type { ScriptReport } from "./script-report.ts";
+export {
+  followWorkers,
+  judgeWorkers,
+  type WatchedWorker,
+  type WorkerRuns,
+  workersToWatch,
+} from "./workers.ts";

@@ -49,6 +49,16 @@ export const sayRelease = defineMessages({
   "serves-later": () => "It gets clients as soon as its probes pass.",
   "install-overdue": (node: string, ms: number) => `${node} has reported no result after ${duration(ms)}.`,
 
+  // The workers.
+  "no-workers": () => "No worker needs to be watched.",
+  "worker-watched": (id: string, ms: number) => `Waiting until ${id} has run for ${duration(ms)}.`,
+  "worker-runs": (id: string, node: string, ms: number) => `${id} has run on ${node} for ${duration(ms)}.`,
+  "worker-off": (id: string) => `${id} is off, and was not checked.`,
+  "worker-unchanged": (id: string, node: string) =>
+    `${id} was not checked, because ${node} was skipped and runs it.`,
+  "worker-failed": (id: string, version: string) => `${id} does not keep running with ${version}.`,
+  "worker-error": (node: string, detail: string | null) => `${node}: ${detail}.`,
+
   // The result.
   released: (cluster: string, version: string) => `The version of ${cluster} is ${version}.`,
   missed: (cluster: string, nodes: string[]) =>

@@ -26,9 +26,17 @@ export interface ReleaseOutcome {
   canceledBy: string | null;
   migration: StepOutcome;
   hosts: readonly HostOutcome[];
+  /** Absent in a cluster without workers. */
+  workers?: StepOutcome | undefined;
 }
 
 const hasSucceeded = ({ state }: StepOutcome): boolean => state === "done" || state === "skipped";
+
+const stepsOf = ({ migration, hosts, workers }: ReleaseOutcome): StepOutcome[] => [
+  migration,
+  ...hosts,
+  ...(workers ? [workers] : []),
+];
 
 /** Whether the release stops taking hosts. */
 export function hasStopped({ canceledBy, migration, hosts }: ReleaseOutcome): boolean {
@@ -38,8 +46,8 @@ export function hasStopped({ canceledBy, migration, hosts }: ReleaseOutcome): bo
 }
 
 /** The failed host comes first, because it is out of service. A host that has caught up has the cluster's version, and keeps it. */
-export function hostsToUndo({ hosts, isCatchUp }: ReleaseOutcome): HostOutcome[] {
-  if (hosts.every(hasSucceeded)) return [];
+export function hostsToUndo({ hosts, workers, isCatchUp }: ReleaseOutcome): HostOutcome[] {
+  if (hosts.every(hasSucceeded) && (!workers || hasSucceeded(workers))) return [];
   return hosts
     .filter((host) => host.isChanged && !(isCatchUp && hasSucceeded(host)))
     .toSorted((a, b) => Number(hasSucceeded(a)) - Number(hasSucceeded(b)));
@@ -48,14 +56,14 @@ export function hostsToUndo({ hosts, isCatchUp }: ReleaseOutcome): HostOutcome[]
 export function releaseSummary(outcome: ReleaseOutcome): Message {
   const { cluster, version, canceledBy, migration, hosts } = outcome;
   const nodes = (some: readonly HostOutcome[]): string[] => some.map(({ node }) => node);
-  if (version !== null && [migration, ...hosts].every(hasSucceeded)) {
+  if (version !== null && stepsOf(outcome).every(hasSucceeded)) {
     const missed = nodes(hosts.filter(({ state, isCurrent }) => state === "skipped" && !isCurrent));
     return paragraph(
       sayRelease("released", cluster, version),
       missed.length > 0 && sayRelease("missed", cluster, missed),
     );
   }
-  const failed = [migration, ...hosts].find(({ state }) => state === "failed" || state === "refused");
+  const failed = stepsOf(outcome).find(({ state }) => state === "failed" || state === "refused");
   const changed = hostsToUndo(outcome);
   const back = changed.filter(({ undo }) => undo?.state === "done");
   const oneWay = nodes(changed.filter(({ fallback }) => fallback === null));

@@ -1,11 +1,11 @@
 /** The first step of a release: decides what it installs, checks all hosts again, and runs the migration. */
 import { type Message, paragraph } from "@bulkhead/core/fleet";
 import { reconnectMs } from "@bulkhead/core/patching";
-import { advanceMigration, isCatchUp, sayRelease } from "@bulkhead/core/releases";
+import { advanceMigration, isCatchUp, sayRelease, workersToWatch } from "@bulkhead/core/releases";
 import type { JobStepRow } from "@bulkhead/db";
 import type { Job, StepResult } from "../jobs/job-kind.ts";
 import type { PollCheck } from "../jobs/poll.ts";
-import { machineOf } from "../patching/live-state.ts";
+import { machineOf, patchFleet } from "../patching/live-state.ts";
 import { type MachineStepOptions, refuseActor } from "../patching/machine-step.ts";
 import { say } from "../patching/messages.ts";
 import { ScriptCall } from "./script-calls.ts";
@@ -74,7 +74,9 @@ async function prepare(options: Options, job: Job, step: JobStepRow): Promise<Me
         machineId: options.fleetCache.node(migrationHost)?.machineId,
         dueAt: clock.nowMs(),
       };
-      await job.updateStep(step, { data: { ...migrationDataOf(job.row), target, ...host } });
+      const { cluster } = request;
+      const workers = isCatchUp(target) ? [] : workersToWatch(patchFleet(options, [cluster]), cluster);
+      await job.updateStep(step, { data: { ...migrationDataOf(job.row), target, workers, ...host } });
       return { result: null };
     }
     const text = paragraph(...refusals.map((each) => say("refused", each)));

@@ -1,4 +1,4 @@
-/** A release as a kind of job: the migration, then one host at a time, and after a failure the undo. */
+/** A release as a kind of job: the migration, then one host at a time, then the workers, and after a failure the undo. */
 import type { JobView } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
 import {
@@ -35,12 +35,14 @@ import {
   type HostData,
   hostDataOf,
   hostSteps,
+  isWorkersStep,
   migrationDataOf,
   migrationStep,
   requestOf,
   undoSteps,
 } from "./stored-release.ts";
 import { recordVersion } from "./versions.ts";
+import { WorkerWatch } from "./worker-watch.ts";
 
 type Options = MachineStepOptions & ReleaseOptions & { halts: Halts };
 
@@ -65,8 +67,18 @@ export class ReleaseJob implements JobKind {
     if (!target) return;
     const work: StepWork = (step) =>
       runMachine(options, { job, step }, hostWork(options, { job, step }, target));
-    for (let step = this.#nextStep(row); step; step = this.#nextStep(row))
-      await job.runSteps([step], work).catch(ignoreCancel);
+    const workers = new WorkerWatch(options, job, target.version);
+    try {
+      for (let step = this.#nextStep(row); step; step = this.#nextStep(row))
+        await job.runSteps([step], work).catch(ignoreCancel);
+      // A step that was canceled while the controller was down still has to end.
+      const last = row.steps.filter(
+        (step) => isWorkersStep(step) && (step.state === "running" || !hasStopped(this.#outcome(row))),
+      );
+      await job.runSteps(last, (step) => workers.run(step)).catch(ignoreCancel);
+    } finally {
+      workers.stop();
+    }
     if (undoSteps(row).length === 0) await this.#addUndo(job);
     for (const step of undoSteps(row)) await job.runSteps([step], work, { ignoresCancel: true });
   }
@@ -76,7 +88,9 @@ export class ReleaseJob implements JobKind {
   }
 
   actions(step: JobStepRow, row: JobRow): ReturnType<typeof stepActions> {
-    return step === migrationStep(row) || isSuperseded(row, step) ? [] : stepActions(step);
+    return step === migrationStep(row) || isWorkersStep(step) || isSuperseded(row, step)
+      ? []
+      : stepActions(step);
   }
 
   details(row: JobRow): Pick<JobView, "release"> {
@@ -94,7 +108,7 @@ export class ReleaseJob implements JobKind {
   }
 
   stepEvent({ row }: Job, step: JobStepRow): AuditEvent | null {
-    const hasNoHost = step.position === 0 && hostDataOf(step).node === undefined;
+    const hasNoHost = isWorkersStep(step) || (step.position === 0 && hostDataOf(step).node === undefined);
     if (isUnfinished(step) || hasNoHost) return null;
     return systemEvent({
       at: this.#options.clock.nowMs(),
@@ -172,6 +186,7 @@ export class ReleaseJob implements JobKind {
       canceledBy: row.canceledBy,
       migration: migrationStep(row),
       hosts,
+      workers: row.steps.find(isWorkersStep),
     };
   }
 }

@@ -1,11 +1,11 @@
 /** Releases on a real controller and database, with simulated agents. Each case continues from the versions of the one before. */
-import type { FleetSnapshot, JobView, ReleaseOutput } from "@bulkhead/api";
+import type { FleetSnapshot, JobView, PlanView, ReleaseOutput } from "@bulkhead/api";
 import type { ReleasePlan } from "@bulkhead/core/releases";
 import { startTestServer, type TestDatabase, type TestServer } from "@bulkhead/db/testing/database";
 import type { ReleaseCall } from "@bulkhead/protocol";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from "vitest";
 import { JobSimulation } from "../jobs/testing/job-simulation.ts";
-import { members } from "../jobs/testing/simulated-fleet.ts";
+import { machineNames, members, simulatedYaml } from "../jobs/testing/simulated-fleet.ts";
 
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 180_000 });
 let server: TestServer;
@@ -240,4 +240,46 @@ it("starts a host whose probes outlast the undo, so that it serves once they pas
   fleet.machine("web-1").isBroken = false;
   await fleet.settle();
   await expectAllServing("5");
+});
+
+/** Much longer than a host's step takes on the fast clock. */
+const slowStart = { healthTimeoutS: 180 };
+
+it("goes back if a worker crashes after the last host has returned", async () => {
+  const yaml = simulatedYaml({ web: 80, shop: 80 }).replace(
+    "    rules:",
+    "    workers: { jobs: { unit: jobs.service } }\n    rules:",
+  );
+  fleet.approvals.add({ work: "policy", nodes: machineNames });
+  const { data: plan } = await fleet.rig.mutate<PlanView>("plans.create", { yaml });
+  await fleet.rig.mutate("deployments.start", { planId: plan.id, hash: plan.hash });
+  await fleet.until(async () => expect(await fleet.jobs()).toEqual([]));
+  for (const machine of fleet.machines.values())
+    machine.hasWorkerCrashed = (afterMs) => machine.installed?.version === "8" && afterMs >= 150_000;
+
+  const { state, message, steps } = await release("8", slowStart);
+  expect(state).toBe("failed");
+  expect(steps.find((step) => step.state === "failed")?.name).toBe("Workers");
+  expect(message).toMatch(
+    /web\/jobs does not keep running with 8\..*status 1.*web-1 and web-2 went back to 5/,
+  );
+  await expectAllServing("5");
+});
+
+it("watches a worker again after a restart of the controller, and undoes a release that is canceled then", async () => {
+  const watching = (id: string): Promise<void> =>
+    fleet.until(async () => expect((await job(id)).steps[3]?.state).toBe("running"));
+  const id = await start("9", slowStart);
+  await watching(id);
+  await fleet.restart();
+  await fleet.pass(120);
+  expect((await job(id)).state).toBe("running");
+  expect((await ended(id)).steps[3]).toMatchObject({ message: "web/jobs has run on web-1 for 3 min." });
+  await expectAllServing("9");
+
+  const canceled = await start("10", slowStart);
+  await watching(canceled);
+  await fleet.rig.mutate("jobs.cancel", { id: canceled });
+  expect(await ended(canceled)).toMatchObject({ state: "canceled", release: { isUndone: true } });
+  await expectAllServing("9");
 });

@@ -11,6 +11,7 @@ import { createRun, type NewRun, type NewRunOptions } from "../patching/new-run.
 import { nodeOf, type StepData } from "../patching/stored-run.ts";
 import { refuseMigration } from "./earlier-migration.ts";
 import { checkScript } from "./script-calls.ts";
+import type { WorkersData } from "./stored-release.ts";
 import type { Versions } from "./versions.ts";
 
 export type ReleaseOptions = NewRunOptions & { versions: Versions };
@@ -80,6 +81,9 @@ function runOf({ clock, fleetCache }: ReleaseOptions, { request, machines, refus
   const nodes = machines.map(({ name }) => name);
   const data: StepData = { role: "wlbs", progress: null };
   const endAt = clock.nowMs() + defaultDurationMs(nodes.length);
+  const policy = wlbsClusters(fleetCache.applied?.plan).find((each) => each.cluster === cluster);
+  const hasWorkers = version !== null && (policy?.workers ?? []).length > 0;
+  const workers: WorkersData = { ...data, isWorkers: true };
   return {
     kind: "release",
     subject: cluster,
@@ -90,6 +94,7 @@ function runOf({ clock, fleetCache }: ReleaseOptions, { request, machines, refus
         const machineId = fleetCache.node(name)?.machineId;
         return { name, clusters, nodes: [name], data: { ...data, machineId } };
       }),
+      ...(hasWorkers ? [{ name: "Workers", clusters, nodes, data: workers }] : []),
     ],
     request: {
       ...defaultSettings,

@@ -1,5 +1,5 @@
-/** The stored state of a release. Its job has a step for the migration, one per host, and after a failure one per host that goes back. */
-import type { ReleaseRequest, ReleaseTarget } from "@bulkhead/core/releases";
+/** The stored state of a release. Its job has a step for the migration, one per host, one for the workers if there are any, and after a failure one per host that goes back. */
+import type { ReleaseRequest, ReleaseTarget, WatchedWorker } from "@bulkhead/core/releases";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import { inputOf, type StepData } from "../patching/stored-run.ts";
 
@@ -11,6 +11,8 @@ export interface MigrationData extends StepData {
   hasBegun?: boolean;
   /** The node has reported its end. */
   hasEnded?: boolean;
+  /** Stored with the target. */
+  workers?: WatchedWorker[];
 }
 
 export interface HostData extends StepData {
@@ -18,6 +20,10 @@ export interface HostData extends StepData {
   fallback?: string | null;
   /** Present in an undo: the position of the host's first step. */
   undoes?: number;
+}
+
+export interface WorkersData extends StepData {
+  isWorkers?: true;
 }
 
 export const requestOf = (row: JobRow): ReleaseRequest => inputOf(row).release as ReleaseRequest;
@@ -28,8 +34,10 @@ export const migrationDataOf = (row: JobRow): MigrationData => migrationStep(row
 
 export const hostDataOf = ({ data }: JobStepRow): HostData => data as HostData;
 
+export const isWorkersStep = ({ data }: JobStepRow): boolean => (data as WorkersData).isWorkers === true;
+
 export const hostSteps = ({ steps }: JobRow): JobStepRow[] =>
-  steps.slice(1).filter((step) => hostDataOf(step).undoes === undefined);
+  steps.slice(1).filter((step) => hostDataOf(step).undoes === undefined && !isWorkersStep(step));
 
 export const undoSteps = ({ steps }: JobRow): JobStepRow[] =>
   steps.filter((step) => hostDataOf(step).undoes !== undefined);

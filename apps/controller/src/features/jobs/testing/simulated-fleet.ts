@@ -1,7 +1,13 @@
 /** Agents that obey the commands of every kind of job, and know which of them really serve. */
 import type { PairCommand } from "@bulkhead/core/mscs";
 import { sampleGroupView } from "@bulkhead/core/mscs/testing/sample";
-import { type Application, pendingSettings, settingsId } from "@bulkhead/core/wlbs";
+import {
+  type Application,
+  pendingSettings,
+  settingsId,
+  type WorkerPolicy,
+  type WorkerView,
+} from "@bulkhead/core/wlbs";
 import type { CommandResult, InventoryReport, ReleaseCall, ToController } from "@bulkhead/protocol";
 import type { Clock } from "@bulkhead/runtime";
 import { type Command, FakeAgent } from "../../../testing/fake-agent.ts";
@@ -68,6 +74,9 @@ export class SimulatedMachine extends FakeAgent {
   restart: (application: Application | undefined) => "done" | "failed" = () => "done";
   /** Replaces the state of its updates. With `silent`, it gives none. */
   updateState: "running" | "silent" | null = null;
+  /** Whether a worker's unit has crashed after running for this long. */
+  hasWorkerCrashed: (afterMs: number) => boolean = () => false;
+  #workerSince: number | null = null;
   readonly #fleet: SimulatedFleet;
   readonly #updates = new Map<string | undefined, "done" | "failed">();
   #reported = "";
@@ -120,7 +129,7 @@ export class SimulatedMachine extends FakeAgent {
     if (inventory !== this.#reported) this.reportInventory();
     this.#reported = inventory;
     const policy = this.bundles.find(({ generation }) => generation === this.generation)?.policy;
-    if (policy?.service === "wlbs") this.#reportHost(policy.wlbs.cluster);
+    if (policy?.service === "wlbs") this.#reportHost(policy.wlbs.cluster, policy.wlbs.workers);
     else if (policy?.service === "mscs") this.#reportPair();
     else if (policy?.service === "witness")
       this.status = { service: "witness", witness: { running: true, lastError: null } };
@@ -135,7 +144,24 @@ export class SimulatedMachine extends FakeAgent {
     return this.team.find(({ isWorking }) => isWorking);
   }
 
-  #reportHost(cluster: string): void {
+  /** The first started host has the workers. */
+  #workerViews(workers: readonly WorkerPolicy[]): WorkerView[] {
+    const now = this.#fleet.clock.nowMs();
+    const owner = this.team.find(({ isStopped }) => !isStopped)?.name ?? null;
+    this.#workerSince = owner === this.name ? (this.#workerSince ?? now) : null;
+    const hasCrashed = this.#workerSince !== null && this.hasWorkerCrashed(now - this.#workerSince);
+    const phase = owner !== this.name ? "standby" : hasCrashed ? "starting" : "running";
+    return workers.map(({ name, unit }) => ({
+      name,
+      unit,
+      state: "enabled",
+      phase,
+      owner,
+      ...(hasCrashed && { failure: { cause: "exited", text: `${unit} exited with status 1` } }),
+    }));
+  }
+
+  #reportHost(cluster: string, workers: readonly WorkerPolicy[] = []): void {
     const { team } = this;
     const ownedCount = this.isWorking ? 4096 / team.filter(({ isWorking }) => isWorking).length : 0;
     this.status = wlbsStatus({
@@ -144,6 +170,7 @@ export class SimulatedMachine extends FakeAgent {
       state: this.isStopped ? "stopped" : "converged",
       isDefaultHost: team.find(({ isStopped }) => !isStopped) === this,
       rules: [ruleView({ ownedCount, health: this.isBroken || this.#isRebooting ? "failing" : "healthy" })],
+      ...(workers.length > 0 && { workers: this.#workerViews(workers) }),
       members: team.flatMap(({ name, isStopped }, index) =>
         isStopped ? [] : memberView(index + 1, { node: name }),
       ),
