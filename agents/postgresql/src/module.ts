@@ -7,6 +7,7 @@ import { resolveSecrets } from "@bulkhead/core/secrets";
 import { parseDatabaseRequest } from "@bulkhead/protocol";
 import { type AppliedPolicy, createSerialQueue, type DatabaseModule } from "@bulkhead/runtime";
 import { readChecksumWork } from "./activity/checksums.ts";
+import { limitLockWaits } from "./activity/lock-waits.ts";
 import { readServerLog } from "./activity/server-log.ts";
 import { readSessionState, StatusReader } from "./activity/status.ts";
 import { answerBackupRequest, applyRepositories } from "./backup-requests.ts";
@@ -106,6 +107,8 @@ export function createDatabaseModule(machine: Machine): DatabaseModule {
         return requests.cutOver(targetOf(request)).then(() => ({}));
       case "sessionState":
         return readSessionState(machine, targetOf(request));
+      case "limitLockWaits":
+        return limitLockWaits(machine, targetOf(request), request);
       case "source":
         return readSourceFacts(machine, targetOf(request));
       case "create":

@@ -230,7 +230,7 @@ it("inside core, wlbs and mscs never meet, and only plan sees both", () => {
     keepalived: ["probes", "fleet", "plan", "secrets", "wlbs"],
     evidence: ["probes", "fleet", "plan", "wlbs"],
     patching: ["evidence", "fixes", "fleet", "format", "mscs", "services", "wlbs"],
-    releases: ["fixes", "fleet", "format", "patching"],
+    releases: ["fixes", "fleet", "format", "mscs", "patching", "services"],
     names: ["fleet", "mscs", "patching", "wlbs"],
     drills: [
       "probes",

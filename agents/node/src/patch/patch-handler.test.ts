@@ -319,6 +319,12 @@ describe("a release", () => {
     expect(readInstalled(paths.installedVersion)).toBeNull();
   });
 
+  it("names only a migration's database sessions, and sets no option that PgBouncer refuses", async () => {
+    const print = 'printf "%s|" "$PGAPPNAME" "$PGOPTIONS"';
+    expect((await release(print, { phase: "migrate" })).output).toBe("bulkhead-migration-web||");
+    expect((await release(print, {}, "2")).output).toBe("||");
+  });
+
   it("kills an installation at its timeout, and records it as unfinished", async () => {
     await release("true");
     const report = await release("sleep 600", { version: "3", timeoutS: 1 }, "2");

@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { errorText } from "@bulkhead/core/fleet";
-import { releaseScript } from "@bulkhead/core/releases/request";
+import { migrationApplication, releaseScript } from "@bulkhead/core/releases/request";
 import type { ReleaseCall } from "@bulkhead/protocol";
 import { readSettings, type Settings } from "../base/application-settings.ts";
 import { installedFile, readInstalled } from "../base/installed-version.ts";
@@ -58,6 +58,8 @@ function runScript(
         BULKHEAD_PREVIOUS_VERSION: previous ?? "",
         BULKHEAD_CLUSTER: cluster,
         BULKHEAD_NODE: node,
+        // The database's agent finds the migration's sessions by this name, and limits their waits for locks.
+        ...(phase === "migrate" && { PGAPPNAME: migrationApplication(cluster) }),
       },
       stdio: ["ignore", "pipe", "pipe"],
       // In its own process group, so that a timeout also kills its children.

@@ -1,8 +1,9 @@
 /** One host of a release, and its migration. The controller's tests cover whole releases. */
 import { describe, expect, it } from "vitest";
-import { verbatim } from "../fleet/index.ts";
+import { render, verbatim } from "../fleet/index.ts";
 import { ModelFleet } from "../patching/testing/model-fleet.ts";
 import { advanceRelease } from "./advance.ts";
+import { lockWaitText } from "./lock-waits.ts";
 import { advanceMigration, type MigrationState } from "./migration.ts";
 import { planRelease } from "./plan.ts";
 import { releaseDefaults } from "./request.ts";
@@ -127,4 +128,21 @@ it.each([
     isOverdue: false,
   };
   expect(advanceMigration({ ...migration, ...change })).toMatchObject(expected);
+});
+
+it("a migration that fails after a canceled wait names the blocker", () => {
+  const blocker = { pid: 41, user: "shop", application: "report", isIdle: true, transactionS: 20 };
+  const decision = advanceMigration({
+    node: "web-1",
+    report: { state: "failed", failure: null, output: "" },
+    hasBegun: true,
+    refusal: null,
+    isCanceled: false,
+    limitMs: 1_000,
+    isOverdue: false,
+    lockWait: lockWaitText({ isCanceled: true, queued: 3, blocker }),
+  });
+  expect(decision.kind === "end" && render(decision.message)).toContain(
+    'held up 3 other sessions. It was blocked by PostgreSQL process 41 (user shop, application "report", in a transaction for 20 s, idle).',
+  );
 });

@@ -17,10 +17,12 @@ export interface MigrationState {
   isCanceled: boolean;
   limitMs: number;
   isOverdue: boolean;
+  /** Its present wait for a lock, or else the last one that was canceled. */
+  lockWait?: Message | null;
 }
 
 export function advanceMigration(state: MigrationState): Exclude<Decision, { kind: "store" }> {
-  const { node, report, hasBegun, refusal, isCanceled, limitMs, isOverdue } = state;
+  const { node, report, hasBegun, refusal, isCanceled, limitMs, isOverdue, lockWait = null } = state;
   if (report === null) {
     const silent = sayRelease("migration-silent", node);
     if (isCanceled) return ended("canceled", silent);
@@ -28,11 +30,11 @@ export function advanceMigration(state: MigrationState): Exclude<Decision, { kin
   }
   if (report.state === "done") return ended("done", sayRelease("migrated", node));
   if (report.state === "failed")
-    return ended("failed", paragraph(sayRelease("migration-failed", node), scriptFailure(report)));
+    return ended("failed", paragraph(sayRelease("migration-failed", node), lockWait, scriptFailure(report)));
   if (report.state === "running")
     return isOverdue
-      ? ended("failed", sayRelease("migration-overdue", node, limitMs))
-      : waiting(sayRelease("migrating", node));
+      ? ended("failed", sayRelease("migration-overdue", node, limitMs), lockWait)
+      : waiting(paragraph(sayRelease("migrating", node), lockWait));
   if (report.state === "interrupted" || hasBegun)
     return ended("failed", sayRelease("migration-interrupted", node));
   if (isCanceled) return ended("canceled", say("canceled-early"));

@@ -27,3 +27,6 @@ export const versionHint =
 export function hasVersion(installed: Installed | undefined, version: string): boolean {
   return installed?.version === version && installed.unfinished === null;
 }
+
+/** The `application_name` of a migration's database sessions. */
+export const migrationApplication = (cluster: string): string => `bulkhead-migration-${cluster}`;

@@ -27,6 +27,7 @@ const newerRequests: readonly DatabaseRequest["ask"][] = [
   "checksums",
   "compare",
   "enableChecksums",
+  "limitLockWaits",
   "planRestore",
   "restorable",
   "room",

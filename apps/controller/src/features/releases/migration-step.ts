@@ -8,11 +8,12 @@ import type { PollCheck } from "../jobs/poll.ts";
 import { machineOf, patchFleet } from "../patching/live-state.ts";
 import { type MachineStepOptions, refuseActor } from "../patching/machine-step.ts";
 import { say } from "../patching/messages.ts";
+import { LockWatch, type LockWatchOptions } from "./lock-watch.ts";
 import { ScriptCall } from "./script-calls.ts";
 import { planNow, type ReleaseOptions } from "./service.ts";
 import { migrationDataOf, requestOf } from "./stored-release.ts";
 
-type Options = MachineStepOptions & ReleaseOptions;
+type Options = MachineStepOptions & ReleaseOptions & LockWatchOptions;
 
 export async function runMigration(options: Options, job: Job, step: JobStepRow): Promise<StepResult> {
   const { row } = job;
@@ -22,12 +23,15 @@ export async function runMigration(options: Options, job: Job, step: JobStepRow)
   if (!target || isCatchUp(target)) return { state: "skipped", message: sayRelease("no-migration") };
   const request = requestOf(row);
   const call = new ScriptCall(options, step, node);
+  const locks = new LockWatch(options, request.cluster);
   const limitMs = request.updateTimeoutS * 1000;
   const watchedSince = options.clock.nowMs();
   // After a restart of the controller, the node needs time to reconnect.
   let hasAnswered = false;
   const check: PollCheck<StepResult> = async (sender) => {
     const report = await call.read();
+    if (report?.state === "running" || (report === null && migrationDataOf(row).hasBegun)) locks.check();
+    const lockWait = report?.state === "failed" ? await locks.canceled() : locks.current();
     const now = options.clock.nowMs();
     const { hasBegun = false } = migrationDataOf(row);
     hasAnswered ||= report !== null;
@@ -38,6 +42,7 @@ export async function runMigration(options: Options, job: Job, step: JobStepRow)
       hasBegun,
       refusal: sender.error,
       limitMs,
+      lockWait,
       isCanceled: isInformed && row.canceledBy !== null,
       isOverdue: isInformed && now >= dueAt + limitMs,
     });

@@ -29,6 +29,7 @@ import { machineOf, patchFleet } from "../patching/live-state.ts";
 import { type MachineStepOptions, machineStatus, runMachine } from "../patching/machine-step.ts";
 import { isSuperseded, leftBehind, nodeOf, stepActions } from "../patching/stored-run.ts";
 import { hostWork } from "./host-work.ts";
+import type { LockWatchOptions } from "./lock-watch.ts";
 import { runMigration } from "./migration-step.ts";
 import type { ReleaseOptions } from "./service.ts";
 import {
@@ -44,7 +45,7 @@ import {
 import { recordVersion } from "./versions.ts";
 import { WorkerWatch } from "./worker-watch.ts";
 
-type Options = MachineStepOptions & ReleaseOptions & { halts: Halts };
+type Options = MachineStepOptions & ReleaseOptions & LockWatchOptions & { halts: Halts };
 
 export class ReleaseJob implements JobKind {
   readonly name = "release";

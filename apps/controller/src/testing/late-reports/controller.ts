@@ -138,7 +138,7 @@ export async function startModelController(
   const status = all.add(startStatus(base, stub(earlier)));
   const commands = all.add(await startCommands(base, stub(earlier)));
   const patching = all.add(await startPatching(base, stub({ ...earlier, status, commands })));
-  all.add(await startReleases(base, { status, patching }));
+  all.add(await startReleases(base, stub({ ...earlier, status, patching })));
   all.add(startDrills(base, stub({ ...earlier, patching })));
   all.startTicking(base);
 

@@ -17,6 +17,8 @@ export const databaseRequest = z.discriminatedUnion("ask", [
   /** The new password is sealed. */
   z.object({ ask: z.literal("create"), ...target, name: word, isForReplication: z.boolean() }),
   z.object({ ask: z.literal("sessionState"), ...target }),
+  /** Cancels a statement of these sessions that has waited `limitMs` for a lock, if others wait behind it. Needs agent level 2. */
+  z.object({ ask: z.literal("limitLockWaits"), ...target, application: z.string().max(256), limitMs: count }),
   z.object({ ask: z.literal("source"), ...target }),
   /** Compares the node with its declared source. Needs agent level 2. */
   z.object({ ask: z.literal("compare"), ...target, before: z.enum(["copy", "cutover"]) }),
@@ -79,6 +81,22 @@ const sessionState = z.object({
   ),
 });
 
+/** It has no query text, because a role that is limited to the application's cluster reads it. */
+const lockWait = z.object({
+  isCanceled: z.boolean(),
+  /** The other sessions that wait behind it. */
+  queued: count,
+  /** The oldest transaction in its way. A prepared transaction has the process ID 0. */
+  blocker: z.object({
+    pid: count,
+    user: name.nullable(),
+    application: name.nullable(),
+    isIdle: z.boolean(),
+    transactionS: count.nullable(),
+  }),
+});
+export type LockWait = z.infer<typeof lockWait>;
+
 const nothing = z.object({});
 
 export const databaseAnswers = {
@@ -91,6 +109,7 @@ export const databaseAnswers = {
   /** `loginError` is null if the new user could log in at the group's address. */
   create: z.object({ loginError: sentence.nullable(), hasFleetCertificate }),
   sessionState,
+  limitLockWaits: z.object({ waits: rows(lockWait) }),
   source,
   compare: z.object({
     findings: rows(finding),
