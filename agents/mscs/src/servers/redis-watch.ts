@@ -5,10 +5,12 @@ import {
   type InstanceView,
   instanceOn,
   type MscsPolicy,
+  type RedisAnswer,
   type RedisServer,
   type ReportedFault,
   redisField,
   redisLink,
+  redisMemoryOutage,
   redisOutage,
   redisServers,
   withObservations,
@@ -105,8 +107,7 @@ export class RedisWatch {
     const role = this.#roleOf(server);
     if (role === undefined) return;
     const info = await ask(server, "INFO");
-    const outage =
-      role === "primary" ? await this.#outageOf(server, redisField(info, "tcp_port")) : undefined;
+    const outage = role === "primary" ? await this.#outageOf(server, info) : undefined;
     const replication = role === "primary" ? undefined : redisLink(info);
     // A move that has begun meanwhile explains any failure.
     if (this.#roleOf(server) !== role) return;
@@ -123,8 +124,10 @@ export class RedisWatch {
   }
 
   /** It connects from the group's address, because protected mode admits loopback. */
-  async #outageOf(server: RedisServer, found: string | undefined): Promise<ReportedFault | undefined> {
-    const port = Number(found ?? server.parameters["port"] ?? 6379);
+  async #outageOf(server: RedisServer, info: RedisAnswer): Promise<ReportedFault | undefined> {
+    const full = redisMemoryOutage(info);
+    if (full !== null) return render(full);
+    const port = Number(redisField(info, "tcp_port") ?? server.parameters["port"] ?? 6379);
     if (!(Number.isInteger(port) && port > 0 && port < 65_536)) return undefined;
     for (const host of server.addresses) {
       const outage = redisOutage(await this.#options.ask(server, "PING", { host, port }), host);

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { type RedisAnswer, redisLink, redisOutage } from "./redis.ts";
+import { type RedisAnswer, redisLink, redisMemoryOutage, redisOutage } from "./redis.ts";
 
 it.each<[RedisAnswer, boolean]>([
   [{ reply: "+OK\r\n+PONG\r\n+OK\r\n" }, false],
@@ -22,4 +22,24 @@ it.each<[RedisAnswer, string]>([
   [{ failure: "timeout" }, "disconnected"],
 ])("reads the link from %j", (answer, link) => {
   expect(redisLink(answer)).toBe(link);
+});
+
+it.each([
+  [{}, true],
+  [{ used_memory: 3_000_000 }, false],
+  [{ maxmemory: 0 }, false],
+  [{ maxmemory_policy: "allkeys-lru" }, false],
+  [{ mem_not_counted_for_evict: 100_000 }, false],
+])("judges a server at its memory limit, with %j, as refusing writes: %s", (change, isOutage) => {
+  const fields = {
+    used_memory: 3_163_216,
+    maxmemory: 3_145_728,
+    maxmemory_policy: "noeviction",
+    mem_not_counted_for_evict: 0,
+    ...change,
+  };
+  const reply = Object.entries(fields)
+    .map(([name, value]) => `${name}:${value}\r\n`)
+    .join("");
+  expect(redisMemoryOutage({ reply }) !== null).toBe(isOutage);
 });

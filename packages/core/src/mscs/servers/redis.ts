@@ -27,6 +27,10 @@ const say = defineMessages({
     fix: "Set requirepass and masterauth in redis.conf on both nodes, and restart the resource.",
   }),
   timeout: (address: string) => ({ cause: `It does not answer on ${address}.`, fix: "Check its log." }),
+  full: () => ({
+    cause: "It refuses writes, because it has reached maxmemory.",
+    fix: "Delete keys, or raise maxmemory or change maxmemory-policy on both nodes.",
+  }),
   error: (code: string) => ({ cause: `It answers clients with the error ${code}.`, fix: "Check its log." }),
 });
 
@@ -60,4 +64,12 @@ export function redisOutage(ping: RedisAnswer, address: string): Message<Reporte
   const code = codes.find((each) => !loginErrors.includes(each));
   if (code === undefined || /^\+PONG/m.test(ping.reply)) return null;
   return code === "DENIED" ? say("protected") : say("error", code);
+}
+
+/** A full server still answers PING. It refuses writes if its policy lets it evict no key. */
+export function redisMemoryOutage(info: RedisAnswer): Message<ReportedFault> | null {
+  const bytes = (name: string): number => Number(redisField(info, name) ?? 0);
+  const limit = bytes("maxmemory");
+  const isFull = limit > 0 && bytes("used_memory") - bytes("mem_not_counted_for_evict") > limit;
+  return isFull && redisField(info, "maxmemory_policy") === "noeviction" ? say("full") : null;
 }
