@@ -1,8 +1,8 @@
-/** Watches the space on the node's local file systems. It spawns nothing. */
+/** Watches the space on the node's local file systems, and on the mounts that its probes check. It spawns nothing. */
 
 import { readFileSync } from "node:fs";
 import { ampleBytes, type DiskUsage, type LowDisk, lowDisks, systemDirectories } from "@bulkhead/core/fleet";
-import { type Clock, diskUsageOf } from "@bulkhead/runtime";
+import { type Clock, diskUsageOf, readMountUsage, systemClock } from "@bulkhead/runtime";
 import { orNull } from "../base/system-files.ts";
 import { parseMounts } from "./block-devices.ts";
 
@@ -37,15 +37,17 @@ export function watchedMounts(mountinfo: string, ignored: readonly string[]): st
     .slice(0, disksMax);
 }
 
+const ignoredPaths = (): string[] => process.env["BULKHEAD_IGNORE_DISKS"]?.split(":") ?? [];
+
 export function readMounts(): string[] {
-  return watchedMounts(
-    readFileSync("/proc/self/mountinfo", "utf8"),
-    process.env["BULKHEAD_IGNORE_DISKS"]?.split(":") ?? [],
-  );
+  return watchedMounts(readFileSync("/proc/self/mountinfo", "utf8"), ignoredPaths());
 }
 
 export function readDisks(): DiskUsage[] {
-  return readMounts().flatMap((path) => diskUsageOf(path) ?? []);
+  const local = readMounts();
+  const skipped = [...local, ...ignoredPaths()];
+  const probed = readMountUsage(systemClock.nowMs()).filter(({ path }) => !skipped.includes(path));
+  return [...local.flatMap((path) => diskUsageOf(path) ?? []), ...probed].slice(0, disksMax);
 }
 
 /** `isShared`: the node is a container, which sees its host's disk. */

@@ -11,12 +11,14 @@ import {
   readFileSync,
   rmSync,
   symlinkSync,
+  writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ProbeOutcome } from "@bulkhead/core/probes";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { createHookLauncher } from "../hook-launcher.ts";
+import { readMountUsage } from "../mount-usage.ts";
 import { checkMount } from "./mount-check.ts";
 
 const canMount =
@@ -75,6 +77,19 @@ describe.skipIf(!canMount)("a mount probe", () => {
     );
     expect(readdirSync(store)).toEqual([]);
     expect(readdirSync(join(root, "locks")).filter((name) => name.startsWith("output"))).toEqual([]);
+  });
+
+  it("passes on a full share, and notes that it is full", async () => {
+    const usage = (afterMs = 0): unknown => readMountUsage(Date.now() + afterMs, join(root, "locks"));
+    execFileSync("mount", ["-t", "tmpfs", "-o", "size=1m", "tmpfs", join(root, "upstream")]);
+    await mount(join(root, "upstream"), path);
+    expect(usage()).toEqual([]);
+    await check();
+    expect(usage()).toMatchObject([{ path, totalBytes: 2 ** 20, freeBytes: 2 ** 20 }]);
+    writeFileSync(join(root, "upstream", "upload"), Buffer.alloc(2 ** 20));
+    expect(await check()).toMatchObject({ ok: true });
+    expect(usage()).toMatchObject([{ path, totalBytes: 2 ** 20, freeBytes: 0 }]);
+    expect(usage(600_000)).toEqual([]);
   });
 
   it("fails on a plain directory and on a missing one", async () => {

@@ -9,6 +9,7 @@ import { resolve } from "node:path";
 import type { ProbeCheck, ProbeOutcome } from "@bulkhead/core/probes";
 import { findAccount } from "../accounts.ts";
 import type { HookLauncher } from "../hook-launcher.ts";
+import { mountDirectory } from "../mount-usage.ts";
 
 const codes = { passed: 0, unreadable: 10, missing: 11, unwritable: 12, killed: 137 };
 /** For a busy machine to start the unit and report its result. A delay there says nothing about the mount. */
@@ -36,6 +37,8 @@ flock 9 || exit
 owner=$(as_account stat --format %u:%g "$path/") || exit ${codes.unreadable}
 [ -n "$id" ] || mount_id "$(as_account realpath "$path")" >/dev/null || exit ${codes.missing}
 account=\${account:-$owner}
+# Without truncation, so that a reader never finds the file empty.
+usage=$(as_account stat --file-system --format '%S %b %f %a' "$path/") && printf '%s\\n%s\\n' "$path" "$usage" 1<>"$locks/$name.usage"
 as_account sh -c 'rm -f "$0" && dd if=/dev/null of="$0" conv=excl,fsync status=none && rm "$0"' "$path/.$name" || exit ${codes.unwritable}
 `;
 
@@ -63,7 +66,7 @@ interface MountContext {
 export async function checkMount(
   launcher: HookLauncher,
   { path, user }: Extract<ProbeCheck, { kind: "mount" }>,
-  { timeoutMs, lockDirectory = "/run/bulkhead-mounts" }: MountContext,
+  { timeoutMs, lockDirectory = mountDirectory }: MountContext,
 ): Promise<ProbeOutcome> {
   const account = user === undefined ? null : await findAccount(user, null);
   if (account && "problem" in account) return { ok: false, text: account.problem, isUnasked: true };
