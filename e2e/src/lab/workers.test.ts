@@ -16,7 +16,7 @@ start=$(date +%s%3N)
 while :; do echo "$start $(date +%s%3N)" >> /var/lib/jobs.log; sleep 0.2; done
 END
 chmod 755 /usr/local/bin/jobs
-printf '[Service]\\nExecStart=/usr/local/bin/jobs\\nRestart=always\\n[Install]\\nWantedBy=multi-user.target\\n' > /etc/systemd/system/jobs.service
+printf '[Service]\\nExecStart=/usr/local/bin/jobs\\nRestart=always\\nTimeoutStopSec=8\\n[Install]\\nWantedBy=multi-user.target\\n' > /etc/systemd/system/jobs.service
 systemctl daemon-reload; systemctl enable jobs`;
 
 async function holder(except?: string): Promise<string> {
@@ -66,7 +66,10 @@ describe.skipIf(!hasSystemd)("a worker", () => {
 
   it("is handed over in a drain, and doesn't start elsewhere by hand", async () => {
     const old = await holder();
+    const drainedAt = Date.now();
     await bulkhead("wlbs", "drainstop", `web:${old}`, "--wait");
+    // The unit's own timeout is longer than stopTimeoutS.
+    expect(Date.now() - drainedAt).toBeGreaterThan(8_000);
     await outputOf(old, ["systemctl", "restart", "jobs"]);
     expect((await inNode(old, ["systemctl", "is-active", "jobs"])).stdout.trim()).toBe("inactive");
     await holder(old);

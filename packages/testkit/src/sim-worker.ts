@@ -8,11 +8,15 @@ const PERIOD_MS = 250;
 export class SimWorker {
   readonly host: SimHost;
   isUnavailable = false;
+  /** How long the unit needs to finish its work once it is asked to stop. Null for about the stop timeout. */
+  workMs: number | null = null;
   readonly #lab: WlbsLab;
   readonly #unit: string;
   #leaseUntil = Number.NEGATIVE_INFINITY;
+  #stopTimeoutMs = 0;
   /** How long the current run takes to stop. */
   #stopMs = 0;
+  #askedToStopAt = Number.POSITIVE_INFINITY;
 
   constructor(lab: WlbsLab, host: SimHost, unit: string) {
     this.host = host;
@@ -23,7 +27,16 @@ export class SimWorker {
 
   /** Includes the time in which the unit stops. */
   get isRunning(): boolean {
-    return this.#lab.clock.now() < this.#leaseUntil + this.#stopMs;
+    return this.#lab.clock.now() < Math.min(this.#finishedAt, this.#leaseUntil + this.#stopTimeoutMs);
+  }
+
+  /** Whether the guard ended the last run before its work was done. */
+  get wasKilled(): boolean {
+    return !this.isRunning && this.#leaseUntil + this.#stopTimeoutMs < this.#finishedAt;
+  }
+
+  get #finishedAt(): number {
+    return Math.min(this.#askedToStopAt, this.#leaseUntil) + (this.workMs ?? this.#stopMs);
   }
 
   losePower(): void {
@@ -42,11 +55,14 @@ export class SimWorker {
     const own = workerAssignments(host.state, host.clock.now()).find(
       ({ worker }) => worker.unit === this.#unit,
     );
-    if (own?.role !== "run") this.#leaseUntil = Math.min(this.#leaseUntil, now);
-    else if (now < this.#leaseUntil || !this.isRunning) {
-      if (!this.isRunning)
-        this.#stopMs = own.worker.stopTimeoutS * 1_000 * (random.chance(0.7) ? 1 : random.next());
+    if (own?.role === "run" && !this.isRunning) {
+      this.#stopTimeoutMs = own.worker.stopTimeoutS * 1_000;
+      this.#stopMs = this.#stopTimeoutMs * (random.chance(0.7) ? 1 : random.next());
+      this.#askedToStopAt = Number.POSITIVE_INFINITY;
       this.#leaseUntil = now + own.leaseMs;
     }
+    if (own?.role !== "run") this.#askedToStopAt = Math.min(this.#askedToStopAt, now);
+    // A guard that has begun to stop the unit ignores a new lease.
+    if (now < this.#leaseUntil) this.#leaseUntil = now + (own?.leaseMs ?? 0);
   }
 }

@@ -110,6 +110,29 @@ test("a drain finishes only after the unit has stopped, and the worker doesn't m
   expect(cluster.holder.host.node).toBe("web-2");
 });
 
+test("a drain waits for slow work, also past its deadline", () => {
+  const cluster = new Cluster(6, 3);
+  const old = cluster.holder;
+  old.workMs = 40_000;
+  old.host.command("drainstop", { deadlineMs: 5_000 });
+  expect(cluster.awaitHolder(old)).toBeGreaterThan(40_000);
+  expect([old.wasKilled, old.host.state.intent.run]).toEqual([false, "stopped"]);
+});
+
+test.each([2, 3].flatMap((hosts) => Object.keys(failures).map((name) => [name, hosts] as const)))(
+  "%s during a slow stop, with %i hosts: the unit ends first, and the worker runs again within 15 s",
+  (name, hosts) => {
+    const cluster = new Cluster(7, hosts);
+    const old = cluster.holder;
+    old.workMs = 600_000;
+    old.host.command("drainstop");
+    cluster.run(10_000);
+    expect(cluster.holder).toBe(old);
+    failures[name]!(old, cluster);
+    expect(cluster.awaitHolder(old)).toBeLessThan(15_000);
+  },
+);
+
 test("the loss of another host doesn't interrupt the worker, down to the last host", () => {
   const cluster = new Cluster(4, 3);
   const { holder } = cluster;
@@ -143,6 +166,7 @@ test.each(seeds)("random faults, seed %i", (seed) => {
   const { lab, workers } = cluster;
   const faults = Object.entries({ ...planned, ...failures, deaf });
   const pick = <T>(items: readonly T[]): T => items[Math.floor(lab.random.next() * items.length)]!;
+  for (const worker of workers) worker.workMs = pick([null, 30_000]);
   for (let round = 0; round < 8; round += 1) {
     const victim = lab.random.chance(0.7) ? cluster.holder : pick(workers);
     // A second fault strikes during the handover.

@@ -8,7 +8,15 @@ export class FakeWorkerSystem implements WorkerSystem {
   readonly missing = new Set<string>();
   readonly #leases = new Set<string>();
   readonly #guards = new Set<string>();
+  /** The timers whose service is running. The guard ends it. */
+  readonly tasks = new Set<string>();
   isSlowToStop = false;
+  /** The next reading shows an exit at a time limit. */
+  wasKilled = false;
+
+  hasLease(worker: string): boolean {
+    return this.#leases.has(worker) && this.#guards.has(worker);
+  }
 
   installed(): string[] {
     return [...this.dropIns];
@@ -28,11 +36,15 @@ export class FakeWorkerSystem implements WorkerSystem {
 
   async read(worker: string): Promise<UnitFacts> {
     const isRunning = this.running.has(worker);
+    const { wasKilled } = this;
+    this.wasKilled = false;
     return {
       units: [worker],
       missing: this.missing.has(worker) ? worker : null,
       activity: isRunning ? "active" : "inactive",
-      isStopped: !isRunning,
+      isStopped: !isRunning && !this.tasks.has(worker),
+      isWorking: worker.endsWith(".timer") ? this.tasks.has(worker) : isRunning,
+      wasKilled,
       guard: this.#guards.has(worker) ? "active" : "inactive",
       exits: [],
     };
@@ -53,6 +65,11 @@ export class FakeWorkerSystem implements WorkerSystem {
 
   async stopGuard(worker: string): Promise<void> {
     this.#guards.delete(worker);
+    this.tasks.delete(worker);
+    await this.stop(worker);
+  }
+
+  async stop(worker: string): Promise<void> {
     if (!this.isSlowToStop) this.running.delete(worker);
   }
 

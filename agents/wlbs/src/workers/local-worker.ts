@@ -1,4 +1,4 @@
-/** One worker's unit on this host: makes it run while the host has its lease, and confirms that it is stopped otherwise. */
+/** One worker's unit on this host: makes it run or finish while the host has its lease, and confirms that it is stopped otherwise. */
 import { errorText } from "@bulkhead/core/fleet";
 import {
   afterStop,
@@ -8,12 +8,13 @@ import {
   type WorkerAssignment,
   type WorkerFailure,
   type WorkerView,
+  workerFinishMaxMs,
 } from "@bulkhead/core/wlbs";
 import type { ModuleContext } from "@bulkhead/runtime";
 import type { UnitFacts, WorkerSystem } from "./worker-system.ts";
 
 /** The pause between two checks. Each starts a program, so a standby checks rarely. */
-const pauseMs = { changing: 0, running: 1_000, standby: 5_000 } as const;
+const pauseMs = { changing: 0, finishing: 500, running: 1_000, standby: 5_000 } as const;
 /** For a unit whose worker was removed while the agent was down. */
 const defaultStopTimeoutS = 5;
 
@@ -24,6 +25,11 @@ export class LocalWorker {
   #assignment: WorkerAssignment | null = null;
   #stopTimeoutS = defaultStopTimeoutS;
   #isGranted = false;
+  /** Set while the unit may finish its work. */
+  #finishUntil: number | null = null;
+  /** The unit has had the grant since it was last confirmed to be stopped. */
+  #hasWorked = false;
+  #cutOff: WorkerView["cutOff"];
   /** Counts the changes of the grant, so that a check which overlaps one is discarded. */
   #changes = 0;
   #status: "unknown" | "busy" | "stopped" = "unknown";
@@ -55,6 +61,14 @@ export class LocalWorker {
     return this.#obstacle !== null || this.#context.clock.monotonicMs() < this.#runs.retryAt;
   }
 
+  /** The agent is about to exit, so the lease cannot last. */
+  stopFinishing(): void {
+    if (this.#finishUntil === null) return;
+    this.#finishUntil = null;
+    this.#nextCheckAt = 0;
+    this.#removeLease();
+  }
+
   /** `askedAtUptimeMs` is from before the assignment was requested, so a delay only shortens the lease. */
   assign(assignment: WorkerAssignment | null, askedAtUptimeMs: number): void {
     const wasGranted = this.#isGranted;
@@ -67,11 +81,22 @@ export class LocalWorker {
       this.#status = "busy";
       this.#runs = afterStop(this.#runs);
       this.#nextCheckAt = 0;
+      this.#finishUntil = wasGranted ? this.#context.clock.monotonicMs() + workerFinishMaxMs : null;
+      this.#hasWorked = true;
+      if (this.#isGranted) this.#cutOff = undefined;
     }
+    if (assignment?.role !== "finish") this.stopFinishing();
+    if (!assignment || (!this.#isGranted && this.#finishUntil === null)) return;
     try {
-      if (assignment?.role === "run")
-        this.#system.writeLease(this.unit, askedAtUptimeMs + assignment.leaseMs, this.#stopTimeoutS);
-      else if (wasGranted) this.#system.removeLease(this.unit);
+      this.#system.writeLease(this.unit, askedAtUptimeMs + assignment.leaseMs, this.#stopTimeoutS);
+    } catch (error) {
+      this.#noteError(error);
+    }
+  }
+
+  #removeLease(): void {
+    try {
+      this.#system.removeLease(this.unit);
     } catch (error) {
       this.#noteError(error);
     }
@@ -94,7 +119,8 @@ export class LocalWorker {
       const hindrance = this.isRemoved ? null : await this.#install(facts);
       if (changes !== this.#changes) return;
       this.#obstacle = hindrance;
-      pause = await (this.#isGranted ? this.#keepRunning(facts) : this.#keepStopped(facts));
+      if (this.#isGranted) pause = await this.#keepRunning(facts);
+      else pause = await ((await this.#letFinish(facts)) ? pauseMs.finishing : this.#keepStopped(facts));
     } catch (error) {
       // One slow answer from systemd, as during a reload, must not move a running worker.
       if (this.#runs.isRunning)
@@ -132,8 +158,30 @@ export class LocalWorker {
     return pauseMs.changing;
   }
 
+  /** Returns false once the guard must take over. */
+  async #letFinish(facts: UnitFacts): Promise<boolean> {
+    const { guard, activity, isWorking } = facts;
+    const isInTime = this.#finishUntil !== null && this.#context.clock.monotonicMs() < this.#finishUntil;
+    const mayFinish = isInTime && guard === "active" && (isWorking || activity !== "inactive");
+    const isTimer = this.unit.endsWith(".timer");
+    // A service is asked to stop either way, but a task gets a signal only from a limit.
+    if (facts.wasKilled || (isTimer && isWorking && !mayFinish)) this.#noteCutOff(facts);
+    if (!mayFinish) this.stopFinishing();
+    else if (activity !== "inactive") await this.#system.stop(this.unit);
+    return mayFinish;
+  }
+
+  #noteCutOff({ units }: UnitFacts): void {
+    if (!this.#hasWorked || this.#cutOff) return;
+    const { clock, log } = this.#context;
+    const text = `${units.at(-1)} reached a time limit, and was killed with its work unfinished`;
+    this.#cutOff = { at: clock.nowMs(), text };
+    log.warn({ unit: this.unit }, text);
+  }
+
   async #keepStopped({ guard, units, isStopped }: UnitFacts): Promise<number> {
     this.#status = guard === "inactive" && isStopped ? "stopped" : "busy";
+    if (this.isStopped) this.#hasWorked = false;
     if (this.isStopped) return pauseMs.standby;
     if (guard === "active") await this.#system.stopGuard(this.unit);
     if (guard === "inactive") await this.#system.startGuard(this.unit, units, this.#stopTimeoutS);
@@ -160,6 +208,8 @@ export class LocalWorker {
       phase: this.#phase(role),
       owner,
       ...(failure && { failure }),
+      ...(this.#finishUntil !== null && { isFinishing: true }),
+      ...(this.#cutOff && { cutOff: this.#cutOff }),
     };
   }
 
@@ -167,6 +217,7 @@ export class LocalWorker {
     if (role === "run") return this.#runs.isRunning ? "running" : "starting";
     if (this.#status === "busy") return "stopping";
     if (this.isUnavailable) return "failed";
-    return this.#status === "unknown" ? "unknown" : role;
+    if (this.#status === "unknown") return "unknown";
+    return role === "finish" ? "standby" : role;
   }
 }

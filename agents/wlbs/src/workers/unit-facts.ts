@@ -24,6 +24,17 @@ export function activityOf({ ActiveState, SubState, Type, Job }: Properties): Ru
   return (ActiveState === "inactive" || ActiveState === "failed") && !Job ? "inactive" : "changing";
 }
 
+/** With `RemainAfterExit`, a service stays active after its work is done. */
+export function isWorking(service: Properties): boolean {
+  return activityOf(service) !== "inactive" && service["SubState"] !== "exited";
+}
+
+/** Whether a line that the drop-in has recorded shows that a time limit ended the run. */
+export function wasKilled(line: string): boolean {
+  const [result, , status] = line.split(" ");
+  return result === "timeout" || status === "KILL";
+}
+
 /** Describes a line that the drop-in has recorded, or returns null for a clean exit. */
 export function exitFailure(
   service: string,

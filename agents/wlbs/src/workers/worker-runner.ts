@@ -112,6 +112,7 @@ export class WorkerRunner {
     for (const { worker } of assignments) this.#add(worker.unit);
     for (const local of this.#workers.values())
       local.assign(assignments.find(({ worker }) => worker.unit === local.unit) ?? null, askedAt);
+    if (this.#isLeaving) for (const local of this.#workers.values()) local.stopFinishing();
     this.#hasAssignments = true;
     if (this.#reportChange()) this.#loops?.units.nudge();
   }

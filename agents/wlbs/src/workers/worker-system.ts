@@ -14,7 +14,15 @@ import { dirname, join } from "node:path";
 import type { RunObservation } from "@bulkhead/core/wlbs";
 import { runCommand, serviceDirectory, systemdRun } from "@bulkhead/runtime";
 import { dropInName, dropInText, guardName, guardScript, guardUnit, leaseText, ownerKey } from "./guard.ts";
-import { activityOf, exitFailure, type Properties, parseShow, shownProperties } from "./unit-facts.ts";
+import {
+  activityOf,
+  exitFailure,
+  isWorking,
+  type Properties,
+  parseShow,
+  shownProperties,
+  wasKilled,
+} from "./unit-facts.ts";
 
 export interface UnitFacts extends Pick<RunObservation, "activity" | "exits"> {
   /** The worker's unit, and a timer's service. */
@@ -23,6 +31,10 @@ export interface UnitFacts extends Pick<RunObservation, "activity" | "exits"> {
   missing: string | null;
   /** None of them is running or about to. */
   isStopped: boolean;
+  /** The service has work in progress. */
+  isWorking: boolean;
+  /** A time limit caused one of the exits. */
+  wasKilled: boolean;
   guard: RunObservation["activity"];
 }
 
@@ -42,6 +54,8 @@ export interface WorkerSystem {
   startGuard(worker: string, units: readonly string[], stopTimeoutS: number): Promise<void>;
   stopGuard(worker: string): Promise<void>;
   start(worker: string, units: readonly string[]): Promise<void>;
+  /** Asks the unit to stop within its own timeout. A timer's service keeps running. */
+  stop(worker: string): Promise<void>;
   /** Keeps the unit from starting at boot. */
   disable(worker: string): Promise<void>;
 }
@@ -119,13 +133,16 @@ export class Systemd implements WorkerSystem {
     const [own = {}] = await show(worker);
     const service = worker.endsWith(".timer") ? own["Unit"] || worker.replace(/timer$/, "service") : worker;
     const [ofService = {}] = service === worker ? [own] : await show(service);
+    const exits = this.#takeExits(worker, ofService);
     return {
       units: [...new Set([worker, service])],
       missing: own["LoadState"] !== "loaded" ? worker : ofService["LoadState"] !== "loaded" ? service : null,
       activity: activityOf(own),
       isStopped: [own, ofService].every((each) => activityOf(each) === "inactive"),
+      isWorking: isWorking(ofService),
+      wasKilled: exits.some(wasKilled),
       guard,
-      exits: this.#takeExits(worker, ofService).map((line) => exitFailure(service, line, ofService)),
+      exits: exits.map((line) => exitFailure(service, line, ofService)),
     };
   }
 
@@ -175,6 +192,11 @@ export class Systemd implements WorkerSystem {
   async start(worker: string, units: readonly string[]): Promise<void> {
     await runCommand("systemctl", ["reset-failed", "--", ...units]);
     await runCommand("systemctl", ["start", "--no-block", "--", worker]);
+  }
+
+  /** During a shutdown, an ordered stop would wait for the host's drain, which waits for this stop. */
+  async stop(worker: string): Promise<void> {
+    await run("systemctl", "stop", "--no-block", "--job-mode=ignore-dependencies", "--", worker);
   }
 
   async disable(worker: string): Promise<void> {

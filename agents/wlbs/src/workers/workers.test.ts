@@ -51,6 +51,37 @@ test.each([
   expect(running()).toEqual(["", "a.service"]);
 });
 
+test("a drain keeps the lease past its deadline until the service has stopped, and reports a kill", async () => {
+  const [{ workers, module, status }] = hosts;
+  workers.isSlowToStop = true;
+  await module.command("wlbs.drainstop", { deadlineS: "5" });
+  await cluster.pass(30_000);
+  expect([workers.hasLease("a.service"), status().state]).toEqual([true, "draining"]);
+  expect(status().workers).toMatchObject([{ phase: "stopping", isFinishing: true }]);
+  workers.running.clear();
+  workers.wasKilled = true;
+  await cluster.pass(3_000);
+  expect([running(), status().state]).toEqual([["", "a.service"], "stopped"]);
+  expect(status().workers?.[0]?.cutOff?.text).toContain("a.service reached a time limit");
+});
+
+test.each([
+  ["finishes", false],
+  ["is cut off by wlbs stop", true],
+])("a timer's running task %s before the next host starts the timer", async (_, isCutOff) => {
+  const [{ workers, module, status }] = hosts;
+  await deploy(withUnit("a.timer"));
+  workers.tasks.add("a.timer");
+  await module.command("wlbs.drainstop", {});
+  await cluster.pass(20_000);
+  expect([running(), workers.tasks.size]).toEqual([["", ""], 1]);
+  if (isCutOff) await module.command("wlbs.stop", {});
+  else workers.tasks.clear();
+  await cluster.pass(3_000);
+  expect([running(), workers.tasks.size]).toEqual([["", "a.timer"], 0]);
+  expect(status().workers?.[0]?.cutOff !== undefined).toBe(isCutOff);
+});
+
 test("a new unit starts only after the old one has stopped, and a removed worker leaves nothing behind", async () => {
   hosts[0].workers.isSlowToStop = true;
   await deploy(withUnit("b.service"));

@@ -31,7 +31,10 @@ async function moveWorker(session: Session, worker: FleetObject, given: CommandO
       { exitCode: 2, wantsHint: false },
     );
   const request = { cluster: worker.cluster ?? "", worker: worker.name, to: given.to ?? null };
-  const outcome = await session.api().wlbs.moveWorker.mutate(request);
+  let outcome = await session.api().wlbs.moveWorker.mutate(request);
+  // The old host can take longer to finish its work than one request may last.
+  while (outcome.code === "draining")
+    outcome = await session.api().wlbs.moveWorker.mutate({ ...request, to: outcome.node });
   printReport(session.json(), outcome, ({ message }) => message);
   setExitCode([outcome]);
 }

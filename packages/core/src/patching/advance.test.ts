@@ -27,6 +27,19 @@ describe("a healthy run", () => {
     expect(actions()).toEqual(["wlbs.drainstop", "patch.start", "patch.reboot", "wlbs.start"]);
   });
 
+  it("waits for a worker past the drain's timeout, and reports only the work that this drain cut off", () => {
+    const machine = model.machine.bind(model);
+    const earlier = { key: "mail 1", text: "mail.service was killed" };
+    model.machine = (name) => {
+      if (name !== "web-1" || model.actions.length === 0) return { ...machine(name), cutOffs: [earlier] };
+      return model.now < 1_800_000
+        ? { ...machine(name), standing: "draining", stoppingWorkers: ["jobs"] }
+        : { ...machine(name), cutOffs: [earlier, { key: "jobs 2", text: "jobs.service was killed" }] };
+    };
+    const message = "jobs.service was killed. Updated. Rebooted. web-1 is back in service.";
+    expect(model.run("web-1")).toMatchObject({ state: "done", message });
+  });
+
   it.each([
     [{ sql: "db-1", queue: "db-1" }, ["db-2", "db-1"], 2],
     [{ sql: "db-2", queue: "db-2", mail: "db-1" }, ["db-1", "db-2"], 4],

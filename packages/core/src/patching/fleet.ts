@@ -39,6 +39,10 @@ export interface MachineState {
   standing: Standing;
   /** What a draining host is waiting for. */
   openConnections: number;
+  /** The workers that are still stopping on a host. */
+  stoppingWorkers?: string[];
+  /** The work that a time limit has cut off on a host. `key` differs each time. */
+  cutOffs?: { key: string; text: string }[];
   /** Why the machine could not serve if it were in service, by a stable key. */
   defects: Record<string, Message>;
   /** Keys of the defects that a probe has found. They keep clients away from a started host too. */
@@ -134,11 +138,18 @@ export function hostState(
   const probed = policy.rules
     .filter(({ name }) => status.rules.some((view) => view.name === name && view.health === "failing"))
     .map((rule) => ruleIdentity(policy, rule).id);
-  // A drain that reaches its deadline stops the host before its workers have exited.
-  const isStopping = status.state === "stopped" && status.workers?.some(({ phase }) => phase === "stopping");
+  const { workers = [] } = status;
+  const stoppingWorkers = workers.flatMap(({ name, phase }) => (phase === "stopping" ? name : []));
+  const cutOffs = workers.flatMap(({ name, cutOff }) =>
+    cutOff ? { key: `${name} ${cutOff.at}`, text: cutOff.text } : [],
+  );
+  // A host can stop before its workers have exited.
+  const isStopping = status.state === "stopped" && stoppingWorkers.length > 0;
   return {
     standing: isStopping ? "draining" : hostStandings[status.state],
     openConnections: status.drain?.openConnections ?? 0,
+    ...(stoppingWorkers.length > 0 && { stoppingWorkers }),
+    ...(cutOffs.length > 0 && { cutOffs }),
     defects: Object.fromEntries(defects),
     ...(probed.length > 0 && { probed }),
   };

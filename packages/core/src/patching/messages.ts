@@ -1,6 +1,7 @@
 /** The messages about one machine in a patch run or drill: its status, notes and reasons to halt. */
 import {
   defineMessages,
+  formatList,
   type Message,
   type Refusal,
   type RefusalText,
@@ -53,6 +54,8 @@ export const say = defineMessages({
   draining: () => "Draining.",
   "connections-left": (count: number) => `Draining: ${plural(count, "connection")} left.`,
   "connections-cut": (count: number) => `The drain timed out with ${plural(count, "connection")} open.`,
+  "workers-left": (workers: string[]) => `Draining: waiting for ${formatList(workers)} to finish.`,
+  "work-cut": (text: string) => `${text}.`,
   drained: () => "Drained. Checking the other machines.",
   "only-host": ({ clusters }: Machine) => `No other host of ${clusters[0]} is serving.`,
   "drain-overdue": (node: string, ms: number) => `${node} was not drained within ${duration(ms)}.`,

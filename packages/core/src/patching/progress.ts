@@ -21,6 +21,8 @@ export interface Progress {
   worked: string[];
   /** Keys of the defects that the machine had after its drain. A server that listens only on a virtual IP then fails its probe. */
   defects: string[];
+  /** Keys of the machine's `cutOffs` from before its drain. */
+  cutOffs?: string[];
   /** The boot that the reboot must end. */
   bootId: string | null;
   isRebooted: boolean;

@@ -1,6 +1,7 @@
 /** The first phases of a machine in a patch run: the last check, and the drain. */
 import { type Message, paragraph, type Refusal } from "../fleet/index.ts";
 import { failsFromOutside } from "../services/index.ts";
+import { workerFinishMaxMs } from "../wlbs/index.ts";
 import { baselineOf } from "./faults.ts";
 import { canDrain, groupsOn, servicesOf } from "./fleet.ts";
 import { say } from "./messages.ts";
@@ -35,6 +36,7 @@ function firstProgress({ input: { fleet, machine, now } }: Turn): Progress {
     ...baselineOf(fleet, machine),
     worked: worked.map(({ id }) => id),
     defects: [],
+    ...(machine.cutOffs && { cutOffs: machine.cutOffs.map(({ key }) => key) }),
     bootId: null,
     isRebooted: false,
     notes: [],
@@ -60,15 +62,26 @@ export function drain(turn: Turn, progress: Progress): Decision {
   const depth = machine.role === "wlbs" ? "health" : "state";
   if (turn.isConfirmed("drained", pending === null, depth) && obstacle === null) {
     const defects = Object.keys(machine.defects);
-    return turn.enter(progress, settings.update === "manual" ? "manual" : "update", { defects });
+    const notes = (machine.cutOffs ?? []).flatMap(({ key, text }) =>
+      progress.cutOffs?.includes(key) ? [] : say("work-cut", text),
+    );
+    return turn.enter(progress, settings.update === "manual" ? "manual" : "update", { defects, notes });
   }
+  const limitMs = settings.drainTimeoutS * 1000 + (awaitsWorkers(turn) ? workerFinishMaxMs : 0);
   const why = obstacle ?? turn.unconfirmed;
   const next = pending ?? (why === null ? null : waiting(why));
   if (next === null) return waiting(say("drained"));
-  const limitMs = settings.drainTimeoutS * 1000;
   if (next.kind === "wait" && turn.isOverdue(progress, limitMs + reconnectMs))
     return giveUp(paragraph(say("drain-overdue", machine.name, limitMs), next.text));
   return next;
+}
+
+/** Whether a worker is stopping, or has only just stopped, so that its next host still has to start it. */
+function awaitsWorkers(turn: Turn): boolean {
+  const isStopping = turn.input.machine.stoppingWorkers !== undefined;
+  const wasStopping = isStopping || turn.input.watch.streaks["workers"] !== undefined;
+  turn.hasHeld("workers", wasStopping, 0);
+  return wasStopping && !turn.hasHeld("workers-stopped", !isStopping, reconnectMs);
 }
 
 /** With no host left to report it, an outage shows only as unknown, which is no reason to wait. */
@@ -97,6 +110,7 @@ function drainStep(turn: Turn, progress: Progress): Decision | null {
       progress.before === "serving" && now - progress.since >= settings.drainTimeoutS * 1000 - 2_000;
     if (isCutting && openConnections > 0 && progress.notes.length === 0)
       return turn.note(progress, { notes: [say("connections-cut", openConnections)] });
+    if (machine.stoppingWorkers) return waiting(say("workers-left", machine.stoppingWorkers));
     return waiting(say("connections-left", openConnections));
   }
   const sending =

@@ -38,7 +38,7 @@ code codes collation collations collcollate collctype colleague collector collic
 crash crashed crawl create created createdb createrole creates creating credential credentials critical crmd cross crosses
 cups cupsd cure curl current cursor custom cutover
 cycle
-daddr daemon daemons daily damaged dash dashes data database databases datagram datagrams datallowconn datcollate datcollversion datconnlimit datctype datdba date daticulocale datistemplate datlocale datlocprovider datname days
+daddr daemon daemons daily damage damaged dash dashes data database databases datagram datagrams datallowconn datcollate datcollversion datconnlimit datctype datdba date daticulocale datistemplate datlocale datlocprovider datname days
 dbname dbus
 dead deadline deadman deaf debian debug decide decides decision declaration declare declared declares decompress decrypted dedicated deep deeply default defaults defect deferred define defined defines definition degraded delay delayed delaying delays delegate delete deleteall deleted deliver delivered deliveries delivery demand demote demoted demoting demotion denied denies depend dependencies dependency dependent depends deploy deployed deploying deployment deployments deploys depth derive derived desc describe described describes description destination destroy destroying destroys detached detail details detect detected detection determine determines deviation device devices
 dictfile dictionaries dies diff differ difference differences different differential differently differs digest digests digit digits direct direction directive directives directly director directories directors directory dirname disable disabled disables discard discarded discarding disconnected disconnects discovery disk disks dispatcher display disrupt dist distinct distinguish distributed distribution diverged divided
@@ -55,7 +55,7 @@ edit edited edition editor editors
 effect effects
 egress
 either
-elapsed elasticsearch elect elected electorate elem element elements elif eligible else elsewhere
+elapsed elasticsearch elect elected electorate electors elem element elements elif eligible else elsewhere
 email embedded emergency emptied empties empty emulates
 enable enabled enabling enclosing encode encoding encrypt encrypted encryption ended ending endings endpoint ends enforce enforces engine enlarge enough enrol enroll enrolled enrolling enrollment enrolls enrolment ensures enter entered enters entire entra entries entry enum envelope environ environment
 epoch
@@ -122,7 +122,7 @@ lladdr
 load loadavg loaded loads local locale locales localhost locally location lock locked locks locktype logfile logged logging logical login logoff logon logout logs long longdesc longer longest look looked looks lookup loop loopback loops lose loses losing loss lossy lost lower lowered lowest
 lsblk
 lthreshold
-machine machines maddr made mail main maintain maintenance major majority make makecache makes making malformed mamba manage managed management manager manages managing mandatory mangle manual manually many mappings maps mark marked marks mask masked masks master masterauth match matched matches matching matter mattermost matters maximum maybe
+machine machines maddr made mail main maintain maintenance major majority make makecache makes making malformed mamba manage managed management manager manages managing mandatory mangle manual manually many mappings maps mark marked marks mask masked masks master masterauth match matched matches matching matter mattermost matters maximum maxmemory maybe
 mean means meant meantime meanwhile measured media medium member members membership memberships memcached meminfo memory mentioning mentions merge merges message messages meta metadata metal method metric metrics
 micromamba microsoft migrate migrated migrating migration migrations milliseconds mine minimal minimum minority minute minutes mirror mirrors misaddressed misc misconfigured mismatch miss missed missing misspelled mistake
 mkdir mkfifo mkfs
@@ -137,7 +137,7 @@ near nearly need needed needrestart needs neigh neighbor neither nested netdev n
 nftables
 nginx
 nice nightly
-noatime nobody nobypassrls nocreatedb nocreaterole nodad node nodeid nodes none nonexistent nopreempt noreplication noreverse nosniff nosuperuser note notes nothing notice noticed notices notification notifications notified notify nowayout nowhere
+noatime nobody nobypassrls nocreatedb nocreaterole nodad node nodeid nodes noeviction none nonexistent nopreempt noreplication noreverse nosniff nosuperuser note notes nothing notice noticed notices notification notifications notified notify nowayout nowhere
 null number numbers
 nvpair
 object objects observer observers obstacle
@@ -216,7 +216,7 @@ vice view viewer viewport violates violation vips virtual virtualhost virtualize
 vmap vmtype vmware
 volume vote votes voting
 vrrp
-wait waited waiter waiting waits wake wall walsender want wanted wants warmup warn warning warnings watch watchdog watchdogs watched
+wait waited waiter waiting waits waitstart wake wall walsender want wanted wants warmup warn warning warnings watch watchdog watchdogs watched
 wchan
 weak weakens weaker webhook webhooks website wednesday weighs weight weights welcome went were
 what whatever when whenever where wherever whether which whichever while whitelist whole whose

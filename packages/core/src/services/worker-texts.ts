@@ -86,8 +86,9 @@ function progressText(facts: WorkerFacts): string {
   const starting = inPhase(facts, "starting");
   const waiting = inPhase(facts, "waiting");
   if (starting.length > 0) return `it is starting on ${names(starting)}`;
+  const isFinishing = stopping.some(({ node }) => facts.views.get(node)?.isFinishing);
   if (stopping.length > 0)
-    return `it is stopping on ${names(stopping)}${waiting.length > 0 ? `, and moves to ${names(waiting)}` : ""}`;
+    return `it is ${isFinishing ? "finishing its work" : "stopping"} on ${names(stopping)}${waiting.length > 0 ? `, and moves to ${names(waiting)}` : ""}`;
   return waiting.length > 0
     ? `${names(waiting)} starts it once no other host can still be running it`
     : "no host has started it yet";

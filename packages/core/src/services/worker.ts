@@ -93,13 +93,15 @@ function idleVerdict(facts: WorkerFacts, evidence: WorkerEvidence): Verdict {
   if (candidates.length === 0 || previous?.state === "down" || hasNewFailure(nodes, previous))
     return failedVerdict(facts);
   const startedAt = previous?.interruption?.startedAt ?? now;
-  if (now - startedAt > handoverMaxMs(worker)) return failedVerdict(facts);
+  // The interruption begins once the old host has finished its work.
+  const isFinishing = [...views.values()].some((view) => view.isFinishing);
+  if (!isFinishing && now - startedAt > handoverMaxMs(worker)) return failedVerdict(facts);
   const message = say("changing", facts);
   // A first start must not count as having worked.
   const wasRunning = previous?.state === "up" || previous?.state === "degraded";
-  const status = wasRunning ? atRisk("transition", message) : unknown("pending", message);
+  const status = wasRunning || isFinishing ? atRisk("transition", message) : unknown("pending", message);
   const interruption = { startedAt, endedAt: null, isPlanned: true, message };
-  return { ...status, isPlanned: true, nodes, interruption };
+  return { ...status, isPlanned: true, nodes, ...(!isFinishing && { interruption }) };
 }
 
 /** A host that announces that it is leaving has no lag, and has stopped the worker. */

@@ -132,6 +132,10 @@ const worker = z.object({
   owner: name.nullable(),
   /** The last failure here. It stays through retries, until the unit has run properly. */
   failure: workerFailure.exactOptional(),
+  /** In the phase `stopping`: the handover is planned, and waits for the unit to finish its work. */
+  isFinishing: z.boolean().exactOptional(),
+  /** Set if a time limit cut the unit's work off when it last stopped here. `at` is in epoch ms. */
+  cutOff: z.object({ at: time, text: sentence }).exactOptional(),
 });
 export type WorkerView = z.infer<typeof worker>;
 

@@ -10,6 +10,9 @@ import {
   usesField,
 } from "../fleet/index.ts";
 
+/** In a planned handover, a unit that has no time limit of its own may take this long to finish its work. */
+export const workerFinishMaxMs = 3_600_000;
+
 export const workerFields = [
   {
     name: "unit",
@@ -41,7 +44,7 @@ export const workerFields = [
   {
     name: "stopTimeoutS",
     title: "Stop timeout",
-    help: "How long the unit may take to stop before it is killed. After a host fails, the next host also waits this long.",
+    help: "How long the unit may take to stop if its host is cut off or stopped. After a host fails, the next host also waits this long. A drain or move allows the unit's own TimeoutStopSec instead.",
     kind: "number",
     range: [1, 3600],
     unit: "s",

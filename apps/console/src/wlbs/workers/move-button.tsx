@@ -40,26 +40,25 @@ export function MoveWorkerButton({ service, to }: Props): ReactNode {
       )}
       {isOpen ? (
         <Dialog open onClose={close} title={`Move ${service.id}${to === null ? "" : ` to ${to}`}`} width="lg">
-          <MoveForm service={service} to={to} stopTimeoutS={worker.stopTimeoutS} onClose={close} />
+          <MoveForm service={service} to={to} onClose={close} />
         </Dialog>
       ) : null}
     </>
   );
 }
 
-function MoveForm({
-  service,
-  to,
-  stopTimeoutS,
-  onClose,
-}: Props & { stopTimeoutS: number; onClose: () => void }): ReactNode {
+function MoveForm({ service, to, onClose }: Props & { onClose: () => void }): ReactNode {
   const { id, cluster, name: worker } = service;
   const move = useMutation(useTRPC().wlbs.moveWorker.mutationOptions());
   if (move.data) {
     const { code, message } = move.data;
     return (
       <div className="grid gap-2">
-        <Notice role={code === "ok" || code === "already" ? "ok" : "bad"} title={message} live />
+        <Notice
+          role={code === "ok" || code === "already" || code === "draining" ? "ok" : "bad"}
+          title={message}
+          live
+        />
         <ActionFooter about={id} onClose={onClose} />
       </div>
     );
@@ -67,9 +66,7 @@ function MoveForm({
   return (
     <ActionForm
       lines={[
-        disruptive(
-          `The worker stops on its host. Work that takes more than ${stopTimeoutS} s to finish is killed.`,
-        ),
+        disruptive("The worker finishes its work and stops on its host. Its unit's own time limits apply."),
         harmless(`Then it starts on ${to ?? "the next host by priority"}.`),
       ]}
       shell={`bulkhead ${shellLine(["move", id, ...(to === null ? [] : ["--to", to])])}`}

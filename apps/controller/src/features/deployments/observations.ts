@@ -84,7 +84,8 @@ function observeWorker(
   const view = workerViewOf(worker, host);
   if (!view) return { ...seen, state: "deferred" };
   if (own.health === "fails" || view.failure) return { ...seen, state: "fails" };
-  return hosts.some((each) => isRunningOn(worker, each))
+  // A worker that is finishing its work may take longer than a deployment waits.
+  return hosts.some((each) => isRunningOn(worker, each) || workerViewOf(worker, each)?.isFinishing)
     ? { ...seen, state: "works", reason: null }
     : { ...seen, state: "pending", reason: verbatim(render(verdict.message).reason) };
 }

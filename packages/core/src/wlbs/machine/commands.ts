@@ -189,12 +189,14 @@ export function command(draft: Draft, event: WlbsEvent & { kind: "command" }): v
   persistState(draft);
 }
 
-/** Stops a draining host once it has no workers, buckets or connections (KB 242242), or when its deadline passes. */
+/** Stops a draining host once it has no workers, buckets or connections (KB 242242), or when its deadline passes. The deadline waits for workers. */
 export function finishDrain(draft: Draft): void {
   const { s, now } = draft;
   const { intent } = s;
   if (!intent.drain) return;
-  if (intent.drain.deadline !== null && now >= intent.drain.deadline) return expireDrain(draft);
+  // Outside the cluster, a worker has no lease and would be killed.
+  const hasWork = s.workers.granted.length + s.workers.finishing.size > 0;
+  if (intent.drain.deadline !== null && now >= intent.drain.deadline && !hasWork) return expireDrain(draft);
   if (s.clients.open?.count !== 0 || s.clients.open.at < s.kernel.drainingSince) return;
   const atRest = s.standing.stage === "joining" || hasConverged(s.standing);
   if (ownsAnything(s) || !atRest || allLingering(s) !== 0 || ownClaims(s) !== 0) return;

@@ -11,6 +11,8 @@ export interface WorkerReport {
 export interface WorkerState extends WorkerReport {
   /** The units that the agent was last allowed to run. */
   granted: readonly string[];
+  /** The units that have lost their grant, but may still finish their work. Each has the electors of that moment. */
+  finishing: ReadonlyMap<string, readonly number[]>;
   /** The `stageSince` of the membership in which they were granted. */
   grantedIn: number;
   /** The hosts that may run a worker, by host ID. For an absent host, the value is when our epoch first converged without it. */
@@ -20,5 +22,13 @@ export interface WorkerState extends WorkerReport {
 }
 
 export function initialWorkers(): WorkerState {
-  return { idle: [], unavailable: [], granted: [], grantedIn: 0, suspects: new Map(), electors: [] };
+  return {
+    idle: [],
+    unavailable: [],
+    granted: [],
+    finishing: new Map(),
+    grantedIn: 0,
+    suspects: new Map(),
+    electors: [],
+  };
 }

@@ -36,7 +36,9 @@ export function trackAbsentHosts({ s, now }: Draft): void {
     if (runsNoWorker(beat) && !members.includes(beat.hostId)) suspects.delete(beat.hostId);
   for (const beat of beats) if (!runsNoWorker(beat)) suspects.set(beat.hostId, null);
   const stopped = beats.flatMap(({ stage, hostId }) => (stage === "leaving" ? [hostId] : []));
-  workers.electors = workers.electors.filter((id) => members.includes(id) || !stopped.includes(id));
+  const stays = (id: number): boolean => members.includes(id) || !stopped.includes(id);
+  workers.electors = workers.electors.filter(stays);
+  workers.finishing = new Map([...workers.finishing].map(([unit, ids]) => [unit, ids.filter(stays)]));
   if (hasConverged(standing)) {
     // An epoch converges only after the leases of all absent hosts have expired.
     for (const [hostId, since] of suspects) suspects.set(hostId, since ?? now);

@@ -8,7 +8,7 @@ import { missing } from "../membership/phases.ts";
 import { ownClaims, workersInEffect } from "../membership/worker-claims.ts";
 import { hasConverged } from "../state/membership.ts";
 import { type Draft, includes, nodeOf, self, timing, type WlbsState } from "../state/state.ts";
-import type { WorkerReport } from "../state/workers.ts";
+import type { WorkerReport, WorkerState } from "../state/workers.ts";
 import { uniformOwner } from "../table/distribution.ts";
 import type { WorkerPolicy, WorkerView } from "../types.ts";
 import { absentSince, electorsNeeded, isMinority } from "./absent-hosts.ts";
@@ -21,9 +21,15 @@ const KILL_MS = 1_000;
 /** The agent's instruction for one worker. */
 export interface WorkerAssignment extends Pick<WorkerView, "state" | "owner"> {
   worker: WorkerPolicy;
-  role: "run" | "standby" | "waiting" | "minority";
-  /** For `run`: the unit must begin to stop after this long, unless a later assignment extends it. */
+  /** `finish`: the unit must take no new work, but may take its time to stop. */
+  role: "run" | "finish" | "standby" | "waiting" | "minority";
+  /** For `run` and `finish`: the stop timeout begins after this long, unless a later assignment extends it. */
   leaseMs: number;
+}
+
+interface Quorum {
+  electors: readonly number[];
+  needed: number;
 }
 
 /** The elected host's ID, or 0. */
@@ -40,15 +46,19 @@ function isElected(s: WlbsState, worker: WorkerPolicy): boolean {
 }
 
 /** The host's lease, limited by the acknowledgments of enough electors, because silent peers don't limit the kernel's. */
-function hostLeaseUntil(s: WlbsState, now: number): number {
+function hostLeaseUntil(
+  s: WlbsState,
+  now: number,
+  { electors, needed }: Quorum = { electors: s.workers.electors, needed: electorsNeeded(s) },
+): number {
   const peers = [...s.others.peers.values()];
-  const ackedAt = s.workers.electors.map((hostId) => {
+  const ackedAt = electors.map((hostId) => {
     if (hostId === self(s).hostId) return now;
     return Math.max(
       ...peers.flatMap((peer) => (peer.beat.hostId === hostId ? (peer.ackedSendAt ?? []) : [])),
     );
   });
-  const confirmedAt = ackedAt.sort((a, b) => b - a)[electorsNeeded(s) - 1] ?? now;
+  const confirmedAt = ackedAt.sort((a, b) => b - a)[needed - 1] ?? now;
   return Math.min(s.kernel.leaseUntil, confirmedAt + timing(s).leaseMs);
 }
 
@@ -84,6 +94,28 @@ function mayRun(s: WlbsState, now: number, worker: WorkerPolicy): boolean {
   return isHeld ? hostLeaseUntil(s, now) + GRACE_MS > now : mayStart(s, now, worker);
 }
 
+/** Half of the electors is not enough here, because the other half may have the worker's next host. */
+function finishLeaseUntil(s: WlbsState, now: number, electors: readonly number[]): number {
+  const needed = electorsNeeded(s) === 0 ? 0 : Math.floor(electors.length / 2) + 1;
+  return hostLeaseUntil(s, now, { electors, needed });
+}
+
+/** A member's claim holds the next host back, so its unit may stop slowly for as long as the others are known to hear that claim. */
+function stillFinishing(s: WlbsState, now: number, granted: readonly string[]): WorkerState["finishing"] {
+  const { standing, workers } = s;
+  if (standing.stage !== "member" || workers.grantedIn !== standing.stageSince || isMinority(s))
+    return new Map();
+  const ungranted = workersInEffect(s).filter(
+    ({ unit }) => !granted.includes(unit) && !workers.idle.includes(unit),
+  );
+  return new Map(
+    ungranted.flatMap(({ unit }) => {
+      const electors = workers.granted.includes(unit) ? workers.electors : workers.finishing.get(unit);
+      return electors && finishLeaseUntil(s, now, electors) + GRACE_MS > now ? [[unit, electors]] : [];
+    }),
+  );
+}
+
 /** Grants change only here, so each report already accounts for all earlier grants. */
 export function recordWorkerReport(draft: Draft, { idle, unavailable }: WorkerReport): void {
   const { s, now } = draft;
@@ -93,7 +125,9 @@ export function recordWorkerReport(draft: Draft, { idle, unavailable }: WorkerRe
     draft.urgent = true;
   }
   Object.assign(s.workers, { idle, unavailable });
-  s.workers.granted = workersInEffect(s).flatMap((worker) => (mayRun(s, now, worker) ? [worker.unit] : []));
+  const granted = workersInEffect(s).flatMap((worker) => (mayRun(s, now, worker) ? [worker.unit] : []));
+  s.workers.finishing = stillFinishing(s, now, granted);
+  s.workers.granted = granted;
   s.workers.grantedIn = s.standing.stageSince;
   if (ownClaims(s) !== claims) draft.urgent = true;
 }
@@ -104,12 +138,14 @@ export function workerAssignments(s: WlbsState, now: number): WorkerAssignment[]
     const owner = ownerOf(s, worker);
     const isGranted = s.workers.granted.includes(worker.unit);
     const otherRole = !isElected(s, worker) ? "standby" : isMinority(s) ? "minority" : "waiting";
+    const electors = s.workers.finishing.get(worker.unit);
+    const leaseUntil = electors ? finishLeaseUntil(s, now, electors) : hostLeaseUntil(s, now);
     return {
       worker,
       state: getOwn(s.intent.ruleStates, worker.name) ?? "enabled",
       owner: owner === 0 ? null : nodeOf(s, owner),
-      role: isGranted ? "run" : otherRole,
-      leaseMs: isGranted ? Math.max(0, hostLeaseUntil(s, now) + GRACE_MS - now) : 0,
+      role: isGranted ? "run" : electors ? "finish" : otherRole,
+      leaseMs: isGranted || electors ? Math.max(0, leaseUntil + GRACE_MS - now) : 0,
     };
   });
 }

@@ -3,7 +3,7 @@
 import type { Actor, ApiContext, CommandOutcome, WorkerMoveRequest } from "@bulkhead/api";
 import { findName, formatList, shellLine } from "@bulkhead/core/fleet";
 import { handoverMaxMs, refuseWorkerMove, serviceId, workerHostOf } from "@bulkhead/core/services";
-import { formatRuleTarget } from "@bulkhead/core/wlbs";
+import { formatRuleTarget, type WorkerView } from "@bulkhead/core/wlbs";
 import type { CommandResult } from "@bulkhead/protocol";
 import { createSerialQueue, type SerialQueue } from "@bulkhead/runtime";
 import { auditCommand, auditRefusals, outcomeOf } from "../outcomes.ts";
@@ -70,6 +70,12 @@ async function moveWorker(
   const to = request.to === null ? null : (place.nodes[0] ?? null);
   const args = { cluster, worker: worker.name, ...(to !== null && { to }) };
   const entry = { action, kind: "wlbs-cluster", name: cluster, args };
+  // The same request continues to wait for a handover that has outlasted the last one.
+  const phase = to === null ? undefined : workerViews(options, { policy, worker }).get(to)?.phase;
+  if (to !== null && (phase === "waiting" || phase === "starting")) {
+    const [from = null] = stoppingHosts(options, { policy, worker });
+    return outcomeOf(to, await awaitStart(options, { policy, worker, from, to }, to));
+  }
   const refusal = refuseWorkerMove(service, worker, to);
   if (refusal) {
     await auditRefusals(options, actor, { ...entry, refusals: [refusal] });
@@ -81,7 +87,13 @@ async function moveWorker(
       ? { code: "already", message: `${service.id} is already running on ${to}.` }
       : await handOver(options, { policy, worker, actor, from, to });
   await auditCommand(options, actor, { ...entry, result });
-  return outcomeOf(workerHostOf(workerService(options, { policy, worker }) ?? service) ?? to ?? from, result);
+  const [elected] =
+    [...workerViews(options, { policy, worker })].find(([node, { owner }]) => node === owner) ?? [];
+  return outcomeOf(elected ?? to ?? from, result);
+}
+
+function stoppingHosts(options: Options, placed: PlacedWorker): string[] {
+  return [...workerViews(options, placed)].flatMap(([node, { phase }]) => (phase === "stopping" ? node : []));
 }
 
 async function handOver(options: Options, move: Move): Promise<CommandResult> {
@@ -138,22 +150,43 @@ async function enableAgain(options: Options, move: Move, nodes: readonly string[
   return nodes.filter((_, index) => answers[index]?.status !== "fulfilled" || !isDone(answers[index].value));
 }
 
-async function awaitStart(options: Options, move: Move, elected: string): Promise<CommandResult> {
+/** The code `draining` means that the old host is still finishing its work. */
+async function awaitStart(
+  options: Options,
+  move: PlacedWorker & Record<"from" | "to", string | null>,
+  elected: string,
+): Promise<CommandResult> {
   const { policy, worker, from, to } = move;
+  const { clock } = options;
   const id = serviceId(policy.cluster, worker.name);
-  const phase = await poll(options, Math.min(handoverMaxMs(worker), responseMaxMs), () => {
+  const oldView = (): WorkerView | undefined =>
+    from === null ? undefined : workerViews(options, move).get(from);
+  const startedAt = clock.monotonicMs();
+  let finishedAt = startedAt;
+  const phase = await poll(options, responseMaxMs, () => {
     const view = workerViews(options, move).get(elected);
     if (view?.phase === "running") return "running";
-    return view && (view.phase === "failed" || view.owner !== elected) ? "failed" : null;
+    if (view && (view.phase === "failed" || view.owner !== elected)) return "failed";
+    if (oldView()?.isFinishing) finishedAt = clock.monotonicMs();
+    return clock.monotonicMs() - finishedAt >= handoverMaxMs(worker) ? "overdue" : null;
   });
-  if (phase === "running")
-    return to === null || to === elected
-      ? { code: "ok", message: `Moved ${id} from ${from} to ${elected}. It is running there.` }
-      : { code: "failed", message: `The hosts moved ${id} from ${from} to ${elected} instead of ${to}.` };
+  const route = `${from === null ? "" : `from ${from} `}to ${elected}`;
+  if (phase !== "failed" && to !== null && to !== elected)
+    return { code: "failed", message: `The hosts moved ${id} ${route} instead of ${to}.` };
+  if (phase === "running") {
+    const cutOff = oldView()?.cutOff;
+    const note = cutOff ? ` On ${from}, ${cutOff.text}.` : "";
+    return { code: "ok", message: `Moved ${id} ${route}. It is running there.${note}` };
+  }
+  if (phase === null && finishedAt > startedAt)
+    return {
+      code: "draining",
+      message: `${id} is finishing its work on ${from}, and then starts on ${elected}.`,
+    };
   return withState(
     options,
     move,
-    phase === null
+    phase !== "failed"
       ? { code: "timeout", message: `${elected} has not reported ${id} running.` }
       : { code: "failed", message: `${id} did not start on ${elected}.` },
   );
