@@ -52,11 +52,18 @@ const hostVerb =
 
 const ruleVerb =
   (verb: RuleVerb): Handler =>
-  async ({ driver }, { target: text = "" }) => {
+  async ({ driver }, { target: text = "", forAllAt }) => {
     const target = parseRuleTarget(text);
     if (!target) return badParams(`"${text}" is not a valid port rule target. ${ruleTargetHint}`);
-    return toResult(await driver.ruleCommand(verb, target));
+    const reply = await driver.ruleCommand(verb, target);
+    // A stopped host refuses the command, but must not start a worker that is disabled everywhere.
+    if (isTime(forAllAt))
+      await driver.dispatch({ kind: "commandForAll", verb, target, at: Number(forAllAt) });
+    return toResult(reply);
   };
+
+/** Epoch ms that fit in a shared record. */
+const isTime = (text = ""): boolean => /^\d{1,14}$/.test(text);
 
 /** Wraps a query about the current policy. */
 const policyQuery =

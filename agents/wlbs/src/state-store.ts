@@ -99,13 +99,29 @@ function parseSavedState(value: unknown): Parsed<SavedState> {
 
 /** Returns undefined if invalid. Versions without port rule commands stored only the state, as a string. */
 function parseDesiredState(value: unknown): DesiredState | undefined {
-  const { run, rules = {}, voters = [] } = typeof value === "string" ? { run: value } : toRecord(value);
+  const {
+    run,
+    rules = {},
+    voters = [],
+    records = [],
+  } = typeof value === "string" ? { run: value } : toRecord(value);
   const areRulesValid = Object.values(toRecord(rules)).every(
     (state) => state === "disabled" || state === "draining",
   );
   if (!runStates.includes(run) || !areRulesValid || !Array.isArray(voters) || !voters.every(isVoterSet))
     return undefined;
-  return { run, rules, ...(voters.length > 0 ? { voters } : {}) } as DesiredState;
+  if (!Array.isArray(records) || !records.every(isSharedRecord)) return undefined;
+  return {
+    run,
+    rules,
+    ...(records.length > 0 && { records }),
+    ...(voters.length > 0 && { voters }),
+  } as DesiredState;
+}
+
+function isSharedRecord(record: unknown): boolean {
+  const { key, stamp, value } = toRecord(record);
+  return typeof key === "string" && [stamp, value].every(Number.isSafeInteger);
 }
 
 /** Validates the hosts that counted toward the majority in one formation of the cluster. */

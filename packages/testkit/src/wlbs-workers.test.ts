@@ -153,6 +153,28 @@ test("a host that loses most others at once runs the worker only once an admin e
   expect(cluster.awaitHolder()).toBeLessThan(1_000);
 });
 
+test.each([0, 1, 2, 3, 4, 5])("commands for all hosts reach those that were off, seed %i", (seed) => {
+  const cluster = new Cluster(seed, 3);
+  const { lab, workers } = cluster;
+  for (let round = 0; round < 4; round += 1) {
+    const verb = round % 2 === 0 ? "disable" : "enable";
+    const absent = workers[Math.floor(lab.random.next() * workers.length)]!;
+    absent.losePower();
+    cluster.run(5_000);
+    const at = Math.floor(lab.clock.now());
+    for (const { host } of workers) host.feed({ kind: "commandForAll", now: 0, verb, target, at });
+    cluster.run(15_000);
+    // The others know it only from their disks.
+    if (lab.random.chance(0.5)) for (const { host } of workers.filter((each) => each !== absent)) host.boot();
+    absent.host.boot();
+    if (verb === "enable") cluster.run(15_000);
+    else expect(() => lab.until(() => absent.isRunning, "a start", 15_000)).toThrow("timed out");
+    expect(absent.host.state.intent.ruleStates).toEqual(verb === "enable" ? {} : { jobs: "disabled" });
+    expect(cluster.running()).toHaveLength(verb === "enable" ? 1 : 0);
+  }
+  expect(lab.violations).toEqual([]);
+});
+
 const seeds = Array.from({ length: Number(process.env["WORKER_SEEDS"] ?? 12) }, (_, seed) => seed);
 
 test.each(seeds)("random faults, seed %i", (seed) => {

@@ -93,6 +93,15 @@ test("a new unit starts only after the old one has stopped, and a removed worker
   expect([running(), hosts.flatMap(({ workers }) => workers.installed())]).toEqual([["", ""], []]);
 });
 
+test("a host learns that the worker was disabled everywhere, and can then be enabled alone", async () => {
+  await hosts[0].module.command("wlbs.disable", { target: "worker:jobs", forAllAt: "1000" });
+  await cluster.pass(5_000);
+  expect(running()).toEqual(["", ""]);
+  await hosts[1].module.command("wlbs.enable", { target: "worker:jobs" });
+  await cluster.pass(12_000);
+  expect(running()).toEqual(["", "a.service"]);
+});
+
 test("a host without the unit passes the worker on", async () => {
   hosts[0].workers.missing.add("a.service");
   await cluster.pass(4_000);

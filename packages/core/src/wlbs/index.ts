@@ -82,12 +82,14 @@ export type {
   Holdings,
   MemberId,
   Phase,
+  Records,
+  SharedRecord,
   Stage,
   TableLayout,
   TablePart,
   WlbsMessage,
 } from "./state/messages.ts";
-export { PAGE_CLIENTS, PAGE_KEYS } from "./state/messages.ts";
+export { PAGE_CLIENTS, PAGE_KEYS, PAGE_RECORDS } from "./state/messages.ts";
 export { memberKey, type WlbsState } from "./state/state.ts";
 export { timingOf } from "./state/timing.ts";
 export type { WorkerReport } from "./state/workers.ts";

@@ -6,7 +6,9 @@ import {
   type Exceptions,
   type Heartbeat,
   PAGE_CLIENTS,
+  PAGE_RECORDS,
   PART_BUCKETS,
+  type Records,
   type TableLayout,
   type TablePart,
   type WlbsMessage,
@@ -99,6 +101,17 @@ const exceptions: Exceptions = {
   ),
 };
 const noDrains: Drains = { ...drains, page: 0, pages: 1, slots: 0, bitmap: new Uint8Array(0) };
+const records: Records = {
+  kind: "records",
+  ...envelope,
+  page: 1,
+  pages: 2,
+  records: Array.from({ length: PAGE_RECORDS }, (_, i) => ({
+    key: "0123456789abcdef",
+    stamp: NOW + i,
+    value: 2 ** 48 - 1 - i,
+  })),
+};
 const part: TablePart = {
   kind: "table",
   ...envelope,
@@ -118,6 +131,7 @@ test.each<[string, WlbsMessage]>([
   ["a table part", part],
   ["a page of drains", drains],
   ["the end of a drain", noDrains],
+  ["a page of records", records],
   ["a page of exceptions", exceptions],
 ])("%s round-trips and fits in a frame", (_, message) => {
   const bytes = codec(KEY).encode(message, NOW);
@@ -138,6 +152,7 @@ test("a version 1 heartbeat is rejected as the wrong version", () => {
 
 test.each<[string, WlbsMessage]>([
   ["a layout that refers to a missing table", { ...layout, uniform: [null] }],
+  ["a page of records beyond the last", { ...records, page: 2 }],
   ["a page beyond the last", { ...drains, page: 3 }],
   ["more pages of drains than there are slots", { ...drains, pages: 33 }],
   ["exceptions for an out-of-range slot", { ...exceptions, slot: 32 }],

@@ -18,6 +18,7 @@ import {
 import { Reader, Writer } from "./bytes.ts";
 import { writeHeartbeat } from "./heartbeat-body.ts";
 import { HeartbeatCache } from "./heartbeat-cache.ts";
+import { recordsAsDrains, recordsOrDrains } from "./records-body.ts";
 import { ReplayGuard } from "./replay.ts";
 import { SenderClocks } from "./sender-clocks.ts";
 import { readLayout, readTable, writeLayout, writeTable } from "./table-body.ts";
@@ -31,6 +32,8 @@ const TYPE = {
   table: 2,
   layout: 3,
   drains: 4,
+  /** See `records-body.ts`. */
+  records: 4,
   exceptions: 5,
   holdings: 6,
   challenge: 7,
@@ -146,6 +149,8 @@ function writeBody(message: WlbsMessage): Uint8Array {
       return writeTable(message);
     case "drains":
       return writeDrains(message);
+    case "records":
+      return writeDrains(recordsAsDrains(message));
     case "exceptions":
       return writeExceptions(message);
     case "holdings":
@@ -274,7 +279,10 @@ export class HeartbeatCodec {
     const body = signed.subarray(HEADER_BYTES);
     if (header.type === TYPE.table) return readTable(body, sender);
     if (header.type === TYPE.layout) return readLayout(body, sender);
-    if (header.type === TYPE.drains) return readDrains(body, sender);
+    if (header.type === TYPE.drains) {
+      const drains = readDrains(body, sender);
+      return drains && recordsOrDrains(drains);
+    }
     if (header.type === TYPE.holdings) return readHoldings(body, sender);
     return header.type === TYPE.exceptions ? readExceptions(body, sender) : null;
   }

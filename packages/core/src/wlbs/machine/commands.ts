@@ -21,10 +21,14 @@ type CommandResult = [WlbsCode, string];
 
 const SUSPENDED: CommandResult = ["suspended", "The host is suspended and accepts only resume."];
 
-/** Asks the agent to persist the desired state and the voters for its next start. */
+/** Asks the agent to persist the desired state, the voters and the records for its next start. */
 export function persistState({ s, effects }: Draft): void {
   const { votes } = s;
-  const wanted: DesiredState = { run: s.intent.run, rules: s.intent.ruleStates };
+  const wanted: DesiredState = {
+    run: s.intent.run,
+    rules: s.intent.ruleStates,
+    ...(s.records.list.length > 0 && { records: s.records.list }),
+  };
   votes.keptVoters = votes.voters;
   effects.push({
     kind: "remember",

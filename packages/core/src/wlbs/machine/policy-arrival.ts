@@ -9,6 +9,7 @@ import { slotsOf } from "../table/slots.ts";
 import type { ClusterHost, WlbsPolicy } from "../types.ts";
 import { beginJoining, halt, persistState } from "./commands.ts";
 import { awaitNewProbes } from "./first-probe.ts";
+import { dropStaleRecords } from "./share-records.ts";
 
 const awaitsSwitch = "waiting for the switch from keepalived";
 
@@ -64,6 +65,7 @@ export function acceptPolicy(draft: Draft, event: WlbsEvent & { kind: "policy" }
   if (before.hostId === undefined) firstStart(draft, isFirst ? event.resume : null);
   // The state must not depend on `replaces` at the next start: the field may be added to a serving cluster, or removed.
   if (me && policy.replaces) persistState(draft);
+  dropStaleRecords(draft);
 }
 
 /** Whether a started host is moved to a cluster whose virtual IPs keepalived still has. */
@@ -76,6 +78,7 @@ function isNewReplacement({ policies, intent }: WlbsState, { replaces, vips }: W
 function restoreState(s: WlbsState, resume: DesiredState): void {
   const { votes } = s;
   s.intent.ruleStates = resume.rules;
+  s.records.list = resume.records ?? [];
   if (s.policies.newest?.policy.partition !== "majority") return;
   votes.voters = resume.voters ?? [];
   votes.keptVoters = votes.voters;

@@ -14,7 +14,11 @@ import type { RuleState } from "../types.ts";
 import { isMinority } from "../workers/absent-hosts.ts";
 import { persistState } from "./commands.ts";
 
-const STATES: Record<RuleVerb, RuleState> = { enable: "enabled", disable: "disabled", drain: "draining" };
+export const STATES: Record<RuleVerb, RuleState> = {
+  enable: "enabled",
+  disable: "disabled",
+  drain: "draining",
+};
 
 const EFFECTS: Record<RuleVerb, string> = {
   enable: "accepts new connections again after convergence",
@@ -44,7 +48,7 @@ function ruleStateOf(s: WlbsState, rule: string): RuleState {
   return getOwn(s.intent.ruleStates, rule) ?? "enabled";
 }
 
-function setState(s: WlbsState, rule: string, state: RuleState): void {
+export function setState(s: WlbsState, rule: string, state: RuleState): void {
   const others = Object.entries(s.intent.ruleStates).filter(([name]) => name !== rule);
   s.intent.ruleStates = Object.fromEntries(state === "enabled" ? others : [...others, [rule, state]]);
 }

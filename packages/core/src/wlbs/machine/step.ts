@@ -67,6 +67,7 @@ import {
 } from "./observations.ts";
 import { acceptPolicy } from "./policy-arrival.ts";
 import { ruleCommand } from "./rule-commands.ts";
+import { noteClaims, receiveRecords, recordCommandForAll, sendRecords } from "./share-records.ts";
 import { handleStall } from "./stalls.ts";
 import { nextWakeTimes } from "./wake-times.ts";
 
@@ -124,6 +125,8 @@ function handleEvent(draft: Draft, event: WlbsEvent): void {
       return command(draft, event);
     case "ruleCommand":
       return ruleCommand(draft, event);
+    case "commandForAll":
+      return recordCommandForAll(draft, event);
     case "installed":
       return installed(draft, event.generation, event.error);
     case "connections":
@@ -201,11 +204,13 @@ function handleMessage(draft: Draft, { message, heardAt }: ReceivedMessage): voi
   if (message.kind === "drains") return receiveDrains(draft, message);
   if (message.kind === "exceptions") return receiveExceptions(draft, message);
   if (message.kind === "holdings") return receiveHoldings(draft, message);
+  if (message.kind === "records") return receiveRecords(draft, message);
   collectPiece(draft, message);
   draft.needsReevaluation = true;
 }
 
 function handleHeartbeat(draft: Draft, beat: Heartbeat, heardAt: number): void {
+  noteClaims(draft, beat);
   if (!recordHeartbeat(draft, beat, heardAt)) return;
   applyEpochStep(draft, beat);
   handleLeave(draft, beat);
@@ -302,6 +307,7 @@ function sendHeartbeatIfDue(draft: Draft): void {
   if (!due) return;
   s.beats.nextBeatAt = now + timing(s).periodMs;
   emitHeartbeat(draft);
+  sendRecords(draft);
   sendSignal(draft);
   announce(draft, false);
   if (isTakingPart(s)) callRoll(draft);

@@ -18,7 +18,7 @@ import {
   type RuleView,
   type WlbsPolicy,
 } from "../types.ts";
-import type { WlbsMessage } from "./messages.ts";
+import type { SharedRecord, WlbsMessage } from "./messages.ts";
 import type { Voters } from "./votes.ts";
 import type { WorkerReport } from "./workers.ts";
 
@@ -34,13 +34,15 @@ export interface RuleTarget {
 export type WlbsCode =
   "ok" | "already" | "drain-stop" | "bad-params" | "not-found" | "stopped" | "draining" | "suspended";
 
-/** The state that persists across agent restarts: the admin's desired state, and the voters. */
+/** The state that persists across agent restarts: the admin's desired state, the voters, and the shared records. */
 export interface DesiredState {
   run: "started" | "stopped" | "draining" | "suspended";
   /** Rules that are not enabled, by name. */
   rules: Record<string, "disabled" | "draining">;
   /** Partition policy `majority`: the last voter lists. Absent if there are none. */
   voters?: readonly Voters[];
+  /** Absent if there are none. */
+  records?: readonly SharedRecord[];
 }
 
 /** A message and the time it was read from the network, which is before the event if it was buffered (see `machine/idle-tracker.ts`). */
@@ -96,6 +98,8 @@ export type WlbsEvent =
   /** For drainstop, `deadlineMs` is the time until the remaining connections are dropped. Null waits for the last one. */
   | { kind: "command"; now: number; verb: HostVerb; deadlineMs: number | null; id: string }
   | { kind: "ruleCommand"; now: number; verb: RuleVerb; target: RuleTarget; id: string }
+  /** The controller sent this command to all hosts at `at`, in epoch ms. For workers, it also applies to the hosts that missed it. */
+  | { kind: "commandForAll"; now: number; verb: RuleVerb; target: RuleTarget; at: number }
   /** The result of `install` or `remove`. `error` is null on success. */
   | { kind: "installed"; now: number; generation: number; error: string | null }
   /**

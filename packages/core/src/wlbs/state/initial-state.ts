@@ -9,6 +9,7 @@ import { initialKernel } from "./kernel.ts";
 import { initialMembership, initialTables } from "./membership.ts";
 import { initialObservations } from "./observations.ts";
 import { initialPeerState } from "./peers.ts";
+import { initialRecords } from "./records.ts";
 import type { WlbsState } from "./state.ts";
 import { initialVotes } from "./votes.ts";
 import { initialWorkers } from "./workers.ts";
@@ -35,6 +36,7 @@ export function initialState({ incarnation }: { incarnation: number }): WlbsStat
     holdings: initialHoldings(),
     seen: initialObservations(),
     workers: initialWorkers(),
+    records: initialRecords(),
     journal: emptyJournal(),
   };
 }

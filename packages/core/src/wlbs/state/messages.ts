@@ -193,4 +193,23 @@ export interface Holdings extends Envelope, Page, HoldingsPage {
 /** The number of keys per page, which take 1,024 bytes. */
 export const PAGE_KEYS = 256;
 
-export type WlbsMessage = Heartbeat | TableLayout | TablePart | Drains | Exceptions | Holdings;
+/** One of the cluster's shared facts. See `state/records.ts`. */
+export interface SharedRecord {
+  /** 16 hex digits. */
+  key: string;
+  /** Orders the versions. It is a time in epoch ms, unless that would not exceed the previous stamp. */
+  stamp: number;
+  /** An integer from 0 to 2^48-1. */
+  value: number;
+}
+
+/** Each page can be used without the others. */
+export interface Records extends Envelope, Pick<Page, "page" | "pages"> {
+  kind: "records";
+  records: SharedRecord[];
+}
+
+/** The number of records per page, which take 500 bytes. */
+export const PAGE_RECORDS = 25;
+
+export type WlbsMessage = Heartbeat | TableLayout | TablePart | Drains | Exceptions | Holdings | Records;

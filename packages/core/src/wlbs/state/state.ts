@@ -13,6 +13,7 @@ import type { Membership, Tables } from "./membership.ts";
 import type { MemberId } from "./messages.ts";
 import type { Observations } from "./observations.ts";
 import type { PeerState } from "./peers.ts";
+import type { RecordsState } from "./records.ts";
 import { type Timing, timingOf } from "./timing.ts";
 import type { Votes } from "./votes.ts";
 import type { WorkerState } from "./workers.ts";
@@ -52,6 +53,8 @@ export interface WlbsState {
   seen: Observations;
   /** Where the workers may be running. Written by `workers/`; `enable` resets the electors. */
   workers: WorkerState;
+  /** The facts that all hosts share. Written by `machine/share-records.ts`. */
+  records: RecordsState;
   /** The history that is kept for reports: convergences, epoch conflicts and problems. */
   journal: Journal;
 }
@@ -92,6 +95,7 @@ export function copyState(s: WlbsState): WlbsState {
     holdings: { ...s.holdings },
     seen: { ...s.seen },
     workers: { ...s.workers },
+    records: { ...s.records },
     journal: { ...s.journal },
   };
 }

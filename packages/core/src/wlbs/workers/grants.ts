@@ -7,7 +7,8 @@ import { livePeers } from "../membership/peer-tracking.ts";
 import { missing } from "../membership/phases.ts";
 import { ownClaims, workersInEffect } from "../membership/worker-claims.ts";
 import { hasConverged } from "../state/membership.ts";
-import { type Draft, includes, nodeOf, self, timing, type WlbsState } from "../state/state.ts";
+import { lacksRecordsOf } from "../state/records.ts";
+import { type Draft, includes, memberKey, nodeOf, self, timing, type WlbsState } from "../state/state.ts";
 import type { WorkerReport, WorkerState } from "../state/workers.ts";
 import { uniformOwner } from "../table/distribution.ts";
 import type { WorkerPolicy, WorkerView } from "../types.ts";
@@ -82,6 +83,7 @@ function mayStart(s: WlbsState, now: number, worker: WorkerPolicy): boolean {
     ...livePeers(s, now).map(({ beat }) => (includes(view.members, beat) ? 0 : (beat.workers ?? 0))),
   ];
   if (claims.some((mask) => mask !== 0) || !s.workers.idle.includes(worker.unit)) return false;
+  if (livePeers(s, now).some(({ beat }) => lacksRecordsOf(s, memberKey(beat)))) return false;
   return (
     hostLeaseUntil(s, now) > now && now >= absentSince(s) + GRACE_MS + longestStopMs(s, worker) + KILL_MS
   );

@@ -7,9 +7,11 @@ import { fixWith } from "@bulkhead/core/problems";
 import {
   commandedRules,
   keepalivedLabel,
+  parseRuleTarget,
   switchRefusal,
   type WlbsPolicy,
   wlbsCommand,
+  workersOf,
 } from "@bulkhead/core/wlbs";
 import type { CommandResult, CommandVerb } from "@bulkhead/protocol";
 import type { FleetCache } from "../../../base/fleet-cache.ts";
@@ -121,9 +123,16 @@ export async function command(
     return { refusals };
   }
   const logAnswer = await logRequest(options, actor, { action, nodes: place.nodes, args });
+  const target = order.host === null && order.target !== null ? parseRuleTarget(order.target) : null;
+  // With this time, the hosts pass a worker's new state on to those that are down. An agent of 0.6.0 ignores it.
+  const isForAll = target !== null && workersOf(place.policy, target).length > 0;
+  const sent = {
+    ...commandArgs(order),
+    ...(isForAll && { forAllAt: String(Math.floor(options.clock.nowMs())) }),
+  };
   return await Promise.all(
     place.nodes.map(async (node) => {
-      const answer = await send(options, place, { node, verb: action, args: commandArgs(order) });
+      const answer = await send(options, place, { node, verb: action, args: sent });
       const unconfirmed = await unconfirmedResult(options, node, answer);
       const result = unconfirmed ?? answer;
       await logAnswer(node, result);
