@@ -10,6 +10,12 @@ export class SimWorker {
   isUnavailable = false;
   /** How long the unit needs to finish its work once it is asked to stop. Null for about the stop timeout. */
   workMs: number | null = null;
+  /** Makes the unit a persistent timer that is due at each multiple of this. */
+  periodMs: number | null = null;
+  /** The number of each period in which the timer has run here. */
+  readonly runs: number[] = [];
+  /** The timer's stamp file. */
+  #stampAt: number | null = null;
   readonly #lab: WlbsLab;
   readonly #unit: string;
   #leaseUntil = Number.NEGATIVE_INFINITY;
@@ -44,6 +50,14 @@ export class SimWorker {
     this.#leaseUntil = Number.NEGATIVE_INFINITY;
   }
 
+  #runIfDue(now: number): void {
+    if (this.periodMs === null) return;
+    const period = Math.floor(now / this.periodMs);
+    if (this.#stampAt !== null && this.#stampAt >= period * this.periodMs) return;
+    this.#stampAt = Math.ceil(now);
+    this.runs.push(period);
+  }
+
   #exchange(): void {
     const { host } = this;
     const { clock, random } = this.#lab;
@@ -51,7 +65,9 @@ export class SimWorker {
     if (!host.alive || host.frozen) return;
     const now = clock.now();
     const idle = this.isRunning ? [] : [this.#unit];
-    host.feed({ kind: "workers", now: 0, idle, unavailable: this.isUnavailable ? [this.#unit] : [] });
+    const lastRuns = this.#stampAt === null ? [] : [{ unit: this.#unit, at: this.#stampAt }];
+    const unavailable = this.isUnavailable ? [this.#unit] : [];
+    host.feed({ kind: "workers", now: 0, idle, unavailable, timers: { lastRuns, wallMs: now } });
     const own = workerAssignments(host.state, host.clock.now()).find(
       ({ worker }) => worker.unit === this.#unit,
     );
@@ -60,7 +76,9 @@ export class SimWorker {
       this.#stopMs = this.#stopTimeoutMs * (random.chance(0.7) ? 1 : random.next());
       this.#askedToStopAt = Number.POSITIVE_INFINITY;
       this.#leaseUntil = now + own.leaseMs;
+      if (this.periodMs !== null) this.#stampAt = own.lastRunAt ?? Math.ceil(now);
     }
+    if (own?.role === "run") this.#runIfDue(now);
     if (own?.role !== "run") this.#askedToStopAt = Math.min(this.#askedToStopAt, now);
     // A guard that has begun to stop the unit ignores a new lease.
     if (now < this.#leaseUntil) this.#leaseUntil = now + (own?.leaseMs ?? 0);

@@ -175,6 +175,29 @@ test.each([0, 1, 2, 3, 4, 5])("commands for all hosts reach those that were off,
   expect(lab.violations).toEqual([]);
 });
 
+test.each([0, 1, 2, 3])("a timer runs once per period through handovers and absences, seed %i", (seed) => {
+  const cluster = new Cluster(seed, 3);
+  const { lab, workers } = cluster;
+  for (const worker of workers)
+    Object.assign(worker, { periodMs: 30_000, workMs: lab.random.next() * 8_000 });
+  lab.network.conditions = { ...lab.network.conditions, loss: 0.02 };
+  cluster.run(2_000);
+  for (let round = 0; round < 10; round += 1) {
+    const old = cluster.holder;
+    // A run is repeated if its host fails before it has told the others.
+    const isFailure = lab.random.chance(0.3) && lab.clock.now() % 30_000 > 1_000;
+    if (isFailure) old.losePower();
+    else old.host.command(lab.random.chance(0.5) ? "drainstop" : "stop");
+    cluster.awaitHolder(old);
+    if (isFailure) old.host.boot();
+    else old.host.command("start");
+    cluster.run(5_000 + lab.random.next() * 5_000);
+  }
+  const runs = workers.flatMap((worker) => worker.runs).sort((a, b) => a - b);
+  expect(runs.length).toBeGreaterThan(3);
+  expect(runs).toEqual(runs.map((_, index) => runs[0]! + index));
+});
+
 const seeds = Array.from({ length: Number(process.env["WORKER_SEEDS"] ?? 12) }, (_, seed) => seed);
 
 test.each(seeds)("random faults, seed %i", (seed) => {

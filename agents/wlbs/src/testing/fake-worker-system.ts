@@ -1,5 +1,6 @@
 /** A stand-in for systemd, whose workers start at once and stop only when the test says so. */
-import type { UnitFacts, WorkerSystem } from "../workers/worker-system.ts";
+import type { TimerStart } from "@bulkhead/core/wlbs";
+import type { TimerFacts, UnitFacts, WorkerSystem } from "../workers/worker-system.ts";
 
 export class FakeWorkerSystem implements WorkerSystem {
   readonly running = new Set<string>();
@@ -10,6 +11,19 @@ export class FakeWorkerSystem implements WorkerSystem {
   readonly #guards = new Set<string>();
   /** The timers whose service is running. The guard ends it. */
   readonly tasks = new Set<string>();
+  /** What every timer reports. */
+  readonly timer: TimerFacts = {
+    settings: {
+      isPersistent: true,
+      calendars: ["daily"],
+      afterBootMs: null,
+      afterStartMs: null,
+      intervalMs: null,
+    },
+    stampAt: null,
+    ranMsAgo: null,
+    sinceBootMs: 3_600_000,
+  };
   isSlowToStop = false;
   /** The next reading shows an exit at a time limit. */
   wasKilled = false;
@@ -47,6 +61,7 @@ export class FakeWorkerSystem implements WorkerSystem {
       wasKilled,
       guard: this.#guards.has(worker) ? "active" : "inactive",
       exits: [],
+      ...(worker.endsWith(".timer") && { timer: this.timer }),
     };
   }
 
@@ -73,7 +88,12 @@ export class FakeWorkerSystem implements WorkerSystem {
     if (!this.isSlowToStop) this.running.delete(worker);
   }
 
-  async start(worker: string): Promise<void> {
+  async nextElapse(): Promise<null> {
+    return null;
+  }
+
+  async start(worker: string, _units: readonly string[], timer: TimerStart | null): Promise<void> {
+    if (timer) this.timer.stampAt = timer.stampAt;
     if (this.#guards.has(worker)) this.running.add(worker);
   }
 

@@ -11,6 +11,7 @@ import {
   workerFinishMaxMs,
 } from "@bulkhead/core/wlbs";
 import type { ModuleContext } from "@bulkhead/runtime";
+import { TimerSchedule } from "./timer-schedule.ts";
 import type { UnitFacts, WorkerSystem } from "./worker-system.ts";
 
 /** The pause between two checks. Each starts a program, so a standby checks rarely. */
@@ -22,6 +23,9 @@ export class LocalWorker {
   readonly unit: string;
   readonly #system: WorkerSystem;
   readonly #context: Pick<ModuleContext, "clock" | "log">;
+  readonly #schedule: TimerSchedule;
+  /** In epoch ms. */
+  #grantedAt = 0;
   #assignment: WorkerAssignment | null = null;
   #stopTimeoutS = defaultStopTimeoutS;
   #isGranted = false;
@@ -42,6 +46,12 @@ export class LocalWorker {
     this.unit = unit;
     this.#system = system;
     this.#context = context;
+    this.#schedule = new TimerSchedule(system, context.clock);
+  }
+
+  /** When a timer last ran on this host, in epoch ms. */
+  get lastRunAt(): number | null {
+    return this.#schedule.lastRunAt;
   }
 
   get isStopped(): boolean {
@@ -83,7 +93,7 @@ export class LocalWorker {
       this.#nextCheckAt = 0;
       this.#finishUntil = wasGranted ? this.#context.clock.monotonicMs() + workerFinishMaxMs : null;
       this.#hasWorked = true;
-      if (this.#isGranted) this.#cutOff = undefined;
+      if (this.#isGranted) [this.#cutOff, this.#grantedAt] = [undefined, this.#context.clock.nowMs()];
     }
     if (assignment?.role !== "finish") this.stopFinishing();
     if (!assignment || (!this.#isGranted && this.#finishUntil === null)) return;
@@ -116,6 +126,7 @@ export class LocalWorker {
     let pause: number = pauseMs.running;
     try {
       const facts = await this.#system.read(this.unit);
+      if (facts.timer) this.#schedule.observe(facts.timer);
       const hindrance = this.isRemoved ? null : await this.#install(facts);
       if (changes !== this.#changes) return;
       this.#obstacle = hindrance;
@@ -142,19 +153,25 @@ export class LocalWorker {
       : { cause: "missing", text: `${missing} is not installed, is masked, or is invalid` };
   }
 
-  async #keepRunning({ guard, units, activity, exits }: UnitFacts): Promise<number> {
+  async #keepRunning({ guard, units, activity, exits, timer }: UnitFacts): Promise<number> {
     if (this.isUnavailable) return pauseMs.running;
     if (guard !== "active") {
       this.#runs = afterStop(this.#runs);
       if (guard === "inactive") await this.#system.startGuard(this.unit, units, this.#stopTimeoutS);
       return pauseMs.changing;
     }
-    const now = this.#context.clock.monotonicMs();
-    this.#runs = judgeRuns(this.#runs, { now, unit: this.unit, activity, exits });
+    const { clock } = this.#context;
+    const history = { sharedRunAt: this.#assignment?.lastRunAt ?? null, grantedAt: this.#grantedAt };
+    const start = timer && activity === "inactive" ? await this.#schedule.plan(timer, history) : null;
+    if (!this.#isGranted) return pauseMs.changing;
+    // The agent stands in for a timer that would fire too early.
+    const isWaiting = start !== null && start.at > clock.nowMs();
+    const seen = { now: clock.monotonicMs(), unit: this.unit, exits };
+    this.#runs = judgeRuns(this.#runs, { ...seen, activity: isWaiting ? "active" : activity });
     if (this.isUnavailable)
       this.#context.log.warn({ problem: this.#runs.failure?.text }, "a worker keeps failing");
     if (!this.#runs.isStartPending || activity !== "inactive") return pauseMs.running;
-    await this.#system.start(this.unit, units);
+    await this.#system.start(this.unit, units, start);
     return pauseMs.changing;
   }
 

@@ -2,11 +2,11 @@
 import type { RunObservation } from "@bulkhead/core/wlbs";
 
 export const shownProperties =
-  "LoadState,ActiveState,SubState,Job,Unit,Type,Result,RuntimeMaxUSec,InactiveExitTimestampMonotonic";
+  "LoadState,ActiveState,SubState,Job,Unit,Type,Result,RuntimeMaxUSec,InactiveExitTimestampMonotonic,InactiveEnterTimestampMonotonic,Persistent,TimersCalendar,TimersMonotonic";
 
 export type Properties = Partial<Record<string, string>>;
 
-/** `systemctl show` separates units with an empty line. */
+/** `systemctl show` separates units with an empty line. The values of a repeated property become lines. */
 export function parseShow(output: string): Properties[] {
   const entryOf = (line: string): [string, string] => [
     line.slice(0, line.indexOf("=")),
@@ -15,7 +15,12 @@ export function parseShow(output: string): Properties[] {
   return output
     .trim()
     .split("\n\n")
-    .map((block) => Object.fromEntries(block.split("\n").map(entryOf)));
+    .map((block) => {
+      const entries = Map.groupBy(block.split("\n").map(entryOf), ([name]) => name);
+      return Object.fromEntries(
+        [...entries].map(([name, all]) => [name, all.map(([, value]) => value).join("\n")]),
+      );
+    });
 }
 
 export function activityOf({ ActiveState, SubState, Type, Job }: Properties): RunObservation["activity"] {

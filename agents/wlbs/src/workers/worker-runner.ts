@@ -106,6 +106,10 @@ export class WorkerRunner {
     const assignments = await this.#ask({
       idle: all.flatMap(({ unit, isStopped }) => (isStopped && !hasLeftovers ? [unit] : [])),
       unavailable: all.flatMap(({ unit, isUnavailable }) => (isUnavailable || this.#isLeaving ? [unit] : [])),
+      timers: {
+        lastRuns: all.flatMap(({ unit, lastRunAt: at }) => (at === null ? [] : { unit, at })),
+        wallMs: this.#context.clock.nowMs(),
+      },
     }).catch(() => null);
     // Without the driver, the leases expire.
     if (!assignments) return;

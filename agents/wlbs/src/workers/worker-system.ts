@@ -8,12 +8,15 @@ import {
   renameSync,
   rmdirSync,
   rmSync,
+  statSync,
+  utimesSync,
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
-import type { RunObservation } from "@bulkhead/core/wlbs";
+import type { RunObservation, TimerSettings, TimerStart } from "@bulkhead/core/wlbs";
 import { runCommand, serviceDirectory, systemdRun } from "@bulkhead/runtime";
 import { dropInName, dropInText, guardName, guardScript, guardUnit, leaseText, ownerKey } from "./guard.ts";
+import { nextElapse, ranMsAgo, timerSettings } from "./timer-facts.ts";
 import {
   activityOf,
   exitFailure,
@@ -23,6 +26,14 @@ import {
   shownProperties,
   wasKilled,
 } from "./unit-facts.ts";
+
+export interface TimerFacts {
+  settings: TimerSettings;
+  /** The last run according to the stamp file of a persistent timer, in epoch ms. */
+  stampAt: number | null;
+  ranMsAgo: number | null;
+  sinceBootMs: number;
+}
 
 export interface UnitFacts extends Pick<RunObservation, "activity" | "exits"> {
   /** The worker's unit, and a timer's service. */
@@ -36,6 +47,8 @@ export interface UnitFacts extends Pick<RunObservation, "activity" | "exits"> {
   /** A time limit caused one of the exits. */
   wasKilled: boolean;
   guard: RunObservation["activity"];
+  /** Absent for a service. */
+  timer?: TimerFacts;
 }
 
 export interface WorkerSystem {
@@ -53,7 +66,9 @@ export interface WorkerSystem {
   /** Without a lease, the guard only stops the units. */
   startGuard(worker: string, units: readonly string[], stopTimeoutS: number): Promise<void>;
   stopGuard(worker: string): Promise<void>;
-  start(worker: string, units: readonly string[]): Promise<void>;
+  start(worker: string, units: readonly string[], timer: TimerStart | null): Promise<void>;
+  /** The first time of these calendars after a time. Both are in epoch ms. */
+  nextElapse(calendars: readonly string[], after: number): Promise<number | null>;
   /** Asks the unit to stop within its own timeout. A timer's service keeps running. */
   stop(worker: string): Promise<void>;
   /** Keeps the unit from starting at boot. */
@@ -87,6 +102,28 @@ function write(file: string, text: string): boolean {
   chmodSync(`${file}.new`, 0o644);
   renameSync(`${file}.new`, file);
   return true;
+}
+
+/** systemd keeps a persistent timer's last run as the modification time of this file. */
+const stampFile = (timer: string): string => `/var/lib/systemd/timers/stamp-${timer}`;
+
+function writeStamp(timer: string, at: number | null): void {
+  const file = stampFile(timer);
+  if (at === null) return rmSync(file, { force: true });
+  write(file, "");
+  utimesSync(file, at / 1_000, at / 1_000);
+}
+
+function timerFacts(unit: string, timer: Properties, service: Properties): TimerFacts {
+  const stamp = statSync(stampFile(unit), { throwIfNoEntry: false });
+  // The same clock as that of systemd's timestamps.
+  const sinceBootMs = Number(process.hrtime.bigint() / 1_000_000n);
+  return {
+    settings: timerSettings(timer),
+    stampAt: stamp ? Math.ceil(stamp.mtimeMs) : null,
+    ranMsAgo: ranMsAgo(timer, service, sinceBootMs),
+    sinceBootMs,
+  };
 }
 
 function dropIns(): { file: string; worker: string }[] {
@@ -142,6 +179,7 @@ export class Systemd implements WorkerSystem {
       isWorking: isWorking(ofService),
       wasKilled: exits.some(wasKilled),
       guard,
+      ...(service !== worker && { timer: timerFacts(worker, own, ofService) }),
       exits: exits.map((line) => exitFailure(service, line, ofService)),
     };
   }
@@ -189,9 +227,19 @@ export class Systemd implements WorkerSystem {
   }
 
   /** A start that systemd refuses shows in the next `read`. */
-  async start(worker: string, units: readonly string[]): Promise<void> {
+  async start(worker: string, units: readonly string[], timer: TimerStart | null): Promise<void> {
+    if (timer) writeStamp(worker, timer.stampAt);
+    // A timer that has stayed loaded remembers that its OnBootSec has elapsed, and would never fire.
+    if (timer?.needsReload) await run("systemctl", "daemon-reload");
     await runCommand("systemctl", ["reset-failed", "--", ...units]);
-    await runCommand("systemctl", ["start", "--no-block", "--", worker]);
+    // The service is first, so that the timer counts from this run.
+    const started = timer?.startsService ? units.toReversed() : [worker];
+    await runCommand("systemctl", ["start", "--no-block", "--", ...started]);
+  }
+
+  async nextElapse(calendars: readonly string[], after: number): Promise<number | null> {
+    const base = `--base-time=@${Math.floor(after / 1_000)}`;
+    return nextElapse(await run("systemd-analyze", "calendar", base, "--", ...calendars));
   }
 
   /** During a shutdown, an ordered stop would wait for the host's drain, which waits for this stop. */

@@ -102,6 +102,30 @@ test("a host learns that the worker was disabled everywhere, and can then be ena
   expect(running()).toEqual(["", "a.service"]);
 });
 
+test("a persistent timer starts on the next host with the last run of the first", async () => {
+  await deploy(withUnit("a.timer"));
+  const ranAt = cluster.clock.nowMs();
+  hosts[1].workers.timer.stampAt = ranAt - 1_000;
+  hosts[0].workers.timer.stampAt = ranAt;
+  await hosts[0].module.command("wlbs.stop", {});
+  await cluster.pass(3_000);
+  expect([running(), hosts[1].workers.timer.stampAt]).toEqual([["", "a.timer"], ranAt]);
+});
+
+test("a timer with an interval counts as running on the next host, but starts only when it is due", async () => {
+  const settings = { calendars: [], afterBootMs: 0, intervalMs: 20_000 };
+  for (const { workers } of hosts) Object.assign(workers.timer.settings, settings);
+  await deploy(withUnit("a.timer"));
+  hosts[0].workers.timer.ranMsAgo = 0;
+  await cluster.pass(1_500);
+  hosts[0].workers.timer.ranMsAgo = null;
+  await hosts[0].module.command("wlbs.drainstop", {});
+  await cluster.pass(17_000);
+  expect([phases()[1], running()]).toEqual(["running", ["", ""]]);
+  await cluster.pass(5_000);
+  expect(running()).toEqual(["", "a.timer"]);
+});
+
 test("a host without the unit passes the worker on", async () => {
   hosts[0].workers.missing.add("a.service");
   await cluster.pass(4_000);

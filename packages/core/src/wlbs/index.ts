@@ -103,3 +103,4 @@ export * from "./types.ts";
 export * from "./worker-fields.ts";
 export { type WorkerAssignment, workerAssignments } from "./workers/grants.ts";
 export * from "./workers/runs.ts";
+export * from "./workers/timers.ts";

@@ -8,6 +8,7 @@ import { type Heartbeat, PAGE_RECORDS, type Records, type SharedRecord } from ".
 import { type HeardRecords, type RecordName, recordKey, recordOf } from "../state/records.ts";
 import { type Draft, includes, memberKey, self, type WlbsState } from "../state/state.ts";
 import type { RuleState, WorkerPolicy } from "../types.ts";
+import { isCredibleRun } from "../workers/timers.ts";
 import { persistState } from "./commands.ts";
 import { STATES, setState } from "./rule-commands.ts";
 
@@ -23,7 +24,7 @@ function knownWorkers({ policies }: WlbsState): WorkerPolicy[] {
 
 /** The keys that mean something under this host's policies. */
 function knownKeys(s: WlbsState): string[] {
-  const names = knownWorkers(s).map(({ name }): RecordName => `state ${name}`);
+  const names = knownWorkers(s).flatMap(({ name, unit }): RecordName[] => [`state ${name}`, `run ${unit}`]);
   return names.map((name) => recordKey(s, name));
 }
 
@@ -67,6 +68,19 @@ export function recordCommandForAll(
   adopt(
     draft,
     changed.map((name) => nextVersion(s, name, { at, value })),
+  );
+}
+
+export function recordLastRuns(draft: Draft, { timers }: WlbsEvent & { kind: "workers" }): void {
+  const { s } = draft;
+  const changed = timers?.lastRuns.filter(({ unit, at }) => {
+    const known = recordOf(s, `run ${unit}`)?.value ?? 0;
+    const correctsClock = !isCredibleRun(known, timers.wallMs) && s.workers.granted.includes(unit);
+    return (at > known || correctsClock) && knownWorkers(s).some((worker) => worker.unit === unit);
+  });
+  adopt(
+    draft,
+    (changed ?? []).map(({ unit, at }) => nextVersion(s, `run ${unit}`, { at, value: at })),
   );
 }
 

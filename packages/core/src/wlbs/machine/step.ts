@@ -67,7 +67,13 @@ import {
 } from "./observations.ts";
 import { acceptPolicy } from "./policy-arrival.ts";
 import { ruleCommand } from "./rule-commands.ts";
-import { noteClaims, receiveRecords, recordCommandForAll, sendRecords } from "./share-records.ts";
+import {
+  noteClaims,
+  receiveRecords,
+  recordCommandForAll,
+  recordLastRuns,
+  sendRecords,
+} from "./share-records.ts";
 import { handleStall } from "./stalls.ts";
 import { nextWakeTimes } from "./wake-times.ts";
 
@@ -159,6 +165,7 @@ function handleEvent(draft: Draft, event: WlbsEvent): void {
       draft.s.intent.announcement += 1;
       return;
     case "workers":
+      recordLastRuns(draft, event);
       return recordWorkerReport(draft, event);
     case "wake":
       return;

@@ -28,8 +28,8 @@ export function initialRecords(): RecordsState {
   return { list: [], changedAt: Number.NEGATIVE_INFINITY, sent: null, heard: new Map() };
 }
 
-/** `state NAME`: the last command that a worker got on all hosts. */
-export type RecordName = `state ${string}`;
+/** `state NAME`: the last command that a worker got on all hosts. `run UNIT`: when a timer last ran, in epoch ms. */
+export type RecordName = `state ${string}` | `run ${string}`;
 
 export function recordKey({ policies }: WlbsState, name: RecordName): string {
   return digestText(`${policies.newest?.policy.cluster} ${name}`);

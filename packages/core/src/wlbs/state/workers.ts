@@ -6,9 +6,11 @@ export interface WorkerReport {
   idle: readonly string[];
   /** The units that this host cannot run now. */
   unavailable: readonly string[];
+  /** When each timer last ran on this host, and the present time, in epoch ms. */
+  timers?: { lastRuns: readonly { unit: string; at: number }[]; wallMs: number };
 }
 
-export interface WorkerState extends WorkerReport {
+export interface WorkerState extends Omit<WorkerReport, "timers"> {
   /** The units that the agent was last allowed to run. */
   granted: readonly string[];
   /** The units that have lost their grant, but may still finish their work. Each has the electors of that moment. */

@@ -7,7 +7,7 @@ import { livePeers } from "../membership/peer-tracking.ts";
 import { missing } from "../membership/phases.ts";
 import { ownClaims, workersInEffect } from "../membership/worker-claims.ts";
 import { hasConverged } from "../state/membership.ts";
-import { lacksRecordsOf } from "../state/records.ts";
+import { lacksRecordsOf, recordOf } from "../state/records.ts";
 import { type Draft, includes, memberKey, nodeOf, self, timing, type WlbsState } from "../state/state.ts";
 import type { WorkerReport, WorkerState } from "../state/workers.ts";
 import { uniformOwner } from "../table/distribution.ts";
@@ -26,6 +26,8 @@ export interface WorkerAssignment extends Pick<WorkerView, "state" | "owner"> {
   role: "run" | "finish" | "standby" | "waiting" | "minority";
   /** For `run` and `finish`: the stop timeout begins after this long, unless a later assignment extends it. */
   leaseMs: number;
+  /** When a timer last ran on any host, in epoch ms. */
+  lastRunAt: number | null;
 }
 
 interface Quorum {
@@ -148,6 +150,7 @@ export function workerAssignments(s: WlbsState, now: number): WorkerAssignment[]
       owner: owner === 0 ? null : nodeOf(s, owner),
       role: isGranted ? "run" : electors ? "finish" : otherRole,
       leaseMs: isGranted || electors ? Math.max(0, leaseUntil + GRACE_MS - now) : 0,
+      lastRunAt: recordOf(s, `run ${worker.unit}`)?.value ?? null,
     };
   });
 }
