@@ -93,6 +93,7 @@ const queryHandlers = {
 const handlers: Record<string, Handler> = {
   ...commandHandlers,
   "wlbs.drainstop": drainstop,
+  "wlbs.behind": markBehind,
   "wlbs.warnings": policyQuery(warnings),
   ...queryHandlers,
 };
@@ -101,6 +102,18 @@ const handlers: Record<string, Handler> = {
 export async function runCommand(context: CommandContext, verb: string, args: Args): Promise<CommandResult> {
   const handler = handlers[verb];
   return handler ? handler(context, args) : badParams(`WLBS hosts do not support ${verb}.`);
+}
+
+async function markBehind(
+  { driver }: CommandContext,
+  { hostIds: text = "", at }: Args,
+): Promise<CommandResult> {
+  const hostIds = text === "" ? [] : text.split(",").map(Number);
+  if (!isTime(at) || !hostIds.every((id) => Number.isInteger(id) && id >= 1 && id <= 32))
+    return badParams("The list of hosts that have missed a release is invalid.");
+  await driver.dispatch({ kind: "behind", hostIds, at: Number(at) });
+  await driver.report();
+  return { code: "ok", message: "" };
 }
 
 const maxDeadlineS = 86_400;

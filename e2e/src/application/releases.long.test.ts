@@ -5,7 +5,7 @@ import { typed } from "../databases/site.ts";
 import { servedBy, waitUntilOffline, webHosts } from "../fleet.ts";
 import { sharedFile } from "../machines/installed.ts";
 import { waitUntilOnline } from "../machines/steps.ts";
-import { lab, until } from "../system.ts";
+import { lab } from "../system.ts";
 import { asRoot, controller, guide, oldServer, publish, rowsOf, useOldSite } from "./machines.ts";
 import {
   addWorker,
@@ -86,7 +86,7 @@ it("finishes a release whose controller is killed", async () => {
   await allIsUp();
 });
 
-it("names a host that missed a release, and lets it catch up", async () => {
+it("names a host that missed a release, and catches it up automatically", async () => {
   await publish("2.2");
   await typed("bulkhead wlbs drainstop web:web-2 --wait");
   await lab({ verb: "kill", node: "web-2" });
@@ -95,11 +95,12 @@ it("names a host that missed a release, and lets it catch up", async () => {
   await lab({ verb: "heal", node: "web-2" });
   await expect.poll(() => problems("version-differs"), slowly).toMatchObject([{ nodes: ["web-2"] }]);
   await waitUntilOnline(["web-2"]);
-  await typed("bulkhead wlbs start web:web-2");
-  await until("web-2 to serve its old version", () => servedBy(webHosts));
   expect(await versions()).toEqual(["2.2", "2.1", "2.2"]);
-  await withoutErrors(() => typed("bulkhead release web --yes"));
-  expect(await versions()).toEqual(["2.2", "2.2", "2.2"]);
+  await withoutErrors(async () => {
+    await typed("bulkhead wlbs start web:web-2");
+    await expect.poll(() => servedBy(webHosts), { ...slowly, timeout: 180_000 }).toBeTruthy();
+    expect(await versions()).toEqual(["2.2", "2.2", "2.2"]);
+  });
   await expect.poll(() => problems("version-differs"), slowly).toEqual([]);
   const migrations = await rowsOf("SELECT count(*) FROM mediawiki.migrations GROUP BY version");
   expect(migrations).toEqual(Array(13).fill("1"));

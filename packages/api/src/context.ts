@@ -32,13 +32,15 @@ import type { SwitchContext } from "./context-switch.ts";
 import type { FleetSnapshot, FleetUpdate, KeyRotation, WlbsTables } from "./snapshot.ts";
 
 export interface Actor {
-  kind: "user" | "token";
+  /** `system` is the controller itself. */
+  kind: "user" | "token" | "system";
   id: string;
   name: string;
 }
 
 /** The authenticated sender of a request. */
 export interface Caller extends Actor, Grant {
+  kind: "user" | "token";
   /** The second-factor step that the caller must still complete. Never set for API tokens. */
   owes?: PendingAuthStep;
 }

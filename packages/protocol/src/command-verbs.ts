@@ -69,6 +69,7 @@ const patchVerbs = [
  *   The response confirms that the update has started, and the next inventory has the outcome.
  * - `node.usage`: returns a `UsageReport`, without counting updates if `updates` is "skip".
  * - `outside.check`: `checks` is a list of `OutsideCheck` as JSON. Returns a `CheckResult` for each.
+ * - `wlbs.behind`: `hostIds` lists the hosts that have missed a release, with commas. `at` is the time in epoch ms. From agent level 2.
  */
 export const commandVerbs = [
   ...wlbsVerbs.map((verb) => `wlbs.${verb}` as const),
@@ -88,6 +89,7 @@ export const commandVerbs = [
   "node.update" as const,
   "node.usage" as const,
   "outside.check" as const,
+  "wlbs.behind" as const,
 ];
 
 export type CommandVerb = (typeof commandVerbs)[number];

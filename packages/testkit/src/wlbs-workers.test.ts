@@ -1,5 +1,5 @@
 /** A worker never runs on two hosts at once, although its unit usually needs the whole stop timeout. */
-import { heartbeatPresets, type WlbsPolicy } from "@bulkhead/core/wlbs";
+import { heartbeatPresets, statusOf, type WlbsPolicy } from "@bulkhead/core/wlbs";
 import { expect, test } from "vitest";
 import { SimWorker } from "./sim-worker.ts";
 import { WlbsLab } from "./wlbs-lab.ts";
@@ -196,6 +196,37 @@ test.each([0, 1, 2, 3])("a timer runs once per period through handovers and abse
   const runs = workers.flatMap((worker) => worker.runs).sort((a, b) => a - b);
   expect(runs.length).toBeGreaterThan(3);
   expect(runs).toEqual(runs.map((_, index) => runs[0]! + index));
+});
+
+test.each([0, 1, 2])("a host that has missed a release serves only while no other can, host %i", (index) => {
+  const cluster = new Cluster(index, 3);
+  const { lab, workers } = cluster;
+  const late = workers[index]!;
+  const others = workers.filter((each) => each !== late);
+  const announce = (hostIds: number[]): void =>
+    others[0]!.host.feed({ kind: "behind", now: 0, hostIds, at: Math.floor(lab.clock.now()) });
+  const hasClients = (): boolean =>
+    late.host.kernel.plane !== null && statusOf(late.host.state, late.host.clock.now()).ownedCount > 0;
+  const expectIdle = (): void =>
+    expect(() => lab.until(() => hasClients() || late.isRunning, "work", 20_000)).toThrow("timed out");
+  late.losePower();
+  cluster.run(5_000);
+  announce([late.host.hostId]);
+  cluster.run(1_000);
+  late.host.boot();
+  expectIdle();
+  for (const { host } of others) host.command("drainstop");
+  lab.until(() => hasClients() && cluster.holder === late, "the fallback", 30_000);
+  for (const { host } of others) host.command("start");
+  lab.until(() => !hasClients() && !cluster.running().includes(late), "the others' return", 30_000);
+  // After a power failure of all hosts, only their disks know.
+  for (const worker of workers) worker.losePower();
+  cluster.run(1_000);
+  for (const { host } of workers) host.boot();
+  expectIdle();
+  announce([]);
+  lab.until(hasClients, "its clients", 5_000);
+  expect(lab.violations).toEqual([]);
 });
 
 const seeds = Array.from({ length: Number(process.env["WORKER_SEEDS"] ?? 12) }, (_, seed) => seed);

@@ -41,7 +41,7 @@ export interface DriverConfig {
 /** A result from the main thread that the state machine needs. */
 export type MainThreadEvent = Extract<
   UntimedEvent,
-  { kind: "health" | "countFailed" | "announce" | "reception" | "repaired" | "commandForAll" }
+  { kind: "health" | "countFailed" | "announce" | "reception" | "repaired" | "commandForAll" | "behind" }
 >;
 
 export interface DriverStatus {

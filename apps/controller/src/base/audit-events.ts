@@ -19,13 +19,11 @@ export function eventBy(actor: Actor, entry: AuditEntry): AuditEvent {
   };
 }
 
+export const controllerActor: Actor = { kind: "system", id: "controller", name: "controller" };
+
 /** An event for an automatic action of the controller. */
 export function systemEvent(entry: AuditEntry): AuditEvent {
-  return {
-    ...entry,
-    actor: { kind: "system", id: "controller", name: "controller" },
-    detail: entry.detail ?? {},
-  };
+  return eventBy(controllerActor, entry);
 }
 
 /** Converts refusals to the audit log's detail format. */

@@ -8,7 +8,7 @@
  *
  * 1. Release 0.6.0, whose hello has no level.
  * 2. Restores that stop at a WAL record, the requests that watch the backup machines, the request `compare`, the fields `application`, `leaveBehind`
- *    and `requireTls`, the secret `databaseTls`, the request `limitLockWaits`, and the command `node.controllerBackup`.
+ *    and `requireTls`, the secret `databaseTls`, the request `limitLockWaits`, and the commands `node.controllerBackup` and `wlbs.behind`.
  */
 export const currentAgentLevel = 2;
 

@@ -254,6 +254,8 @@ export const wlbsStatus = z.object({
   findings: rows(finding).default([]),
   /** When the failback delay ends. Until then, the host takes only the clients that no other host can. Absent if it is not waiting. */
   failbackAt: time.exactOptional(),
+  /** The hosts that have missed a release, and take only the clients and workers that no other host can. Absent if there are none. */
+  behindHosts: z.array(hostId).max(32).exactOptional(),
   /** Set during a switch, while keepalived has the clients and this host does not answer ARP for the virtual IPs. */
   isQuiet: z.boolean().exactOptional(),
   /**

@@ -8,7 +8,7 @@ import type { ValidationReport as ValidationModel } from "../generated/client.ts
 
 /** The user or token that issued a command, as named in the audit log. */
 interface OperationActor {
-  kind: "user" | "token";
+  kind: "user" | "token" | "system";
   id: string;
   name: string;
 }

@@ -77,6 +77,7 @@ export async function refuseActor(
   object: string,
 ): Promise<Message | null> {
   const { actor } = inputOf(row);
+  if (actor.kind === "system") return null;
   const grant = await currentGrant(options, actor);
   const isAllowed =
     grant && allows(grant, jobPermissions[row.kind]) && isWithin(grant.clusters, step.clusters);

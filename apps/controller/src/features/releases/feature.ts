@@ -3,6 +3,7 @@ import type { Base, Feature } from "../../base/feature.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
 import type { PatchingFeature } from "../patching/feature.ts";
 import type { StatusFeature } from "../status/feature.ts";
+import { CatchUp } from "./catch-up.ts";
 import { ReleaseJob } from "./release-job.ts";
 import { releaseService } from "./service.ts";
 import { loadVersions, versionProblems } from "./versions.ts";
@@ -21,5 +22,12 @@ export async function startReleases(
   await loadVersions(base.db, versions);
   runs.runner.register(new ReleaseJob(options));
   const services = { releases: releaseService(options) };
-  return { services: () => services, problems: () => versionProblems(options, versions) };
+  const catchUp = new CatchUp({ ...options, log: base.log, releases: services.releases });
+  await catchUp.load();
+  return {
+    services: () => services,
+    problems: () => versionProblems(options, versions),
+    tick: () => catchUp.tick(),
+    stop: () => catchUp.stop(),
+  };
 }

@@ -189,12 +189,16 @@ it("repairs a cluster whose probes all fail", async () => {
   await expectAllServing("5");
 });
 
-it("names a host with another version, and catches up only that host", async () => {
+it("names a host with another version, keeps clients from it, and catches up only that host automatically", async () => {
   fleet.machine("web-2").installed = { cluster: "web", version: "3", unfinished: null };
   await fleet.settle();
   expect(await problems()).toEqual(["web-2 has version 3. The version of web is 5."]);
+  expect(members.web.map((name) => fleet.machine(name).behindHosts)).toEqual([[2], [2]]);
+  await untilCalled("install 5 web-2");
+  // It waits for the automatic one, and finds nothing to do.
   expect((await release(null)).state).toBe("done");
   expect(calls).toEqual(["install 5 web-2"]);
+  expect(members.web.map((name) => fleet.machine(name).behindHosts)).toEqual([[], []]);
   await expectAllServing("5");
 });
 

@@ -85,10 +85,11 @@ export const nodeCodes = {
   "version-differs": {
     title: "A host does not have its cluster's version",
     severity: "warn",
-    impact: "While the host is in service, its clients get another version of the application.",
+    impact:
+      "A host that has missed a release gets clients only if no other host can serve them. A new host serves whatever version it has.",
     causes:
       "The host was down or in maintenance during a release, it joined the cluster later, or its installation failed.",
-    fix: "Run `bulkhead release CLUSTER`, which installs the cluster's version on the hosts that differ.",
+    fix: "A host that has missed a release catches up automatically. If that fails, or for a new host, run `bulkhead release CLUSTER`.",
   },
   "drill-failed": {
     title: "A drill has failed",

@@ -25,7 +25,7 @@ function knownWorkers({ policies }: WlbsState): WorkerPolicy[] {
 /** The keys that mean something under this host's policies. */
 function knownKeys(s: WlbsState): string[] {
   const names = knownWorkers(s).flatMap(({ name, unit }): RecordName[] => [`state ${name}`, `run ${unit}`]);
-  return names.map((name) => recordKey(s, name));
+  return [...names, "behind" as const].map((name) => recordKey(s, name));
 }
 
 function adopt(draft: Draft, records: readonly SharedRecord[]): void {
@@ -39,6 +39,8 @@ function adopt(draft: Draft, records: readonly SharedRecord[]): void {
     const state = RULE_STATES[records.find((record) => record.key === key)?.value ?? -1];
     if (state) setState(s, name, state);
   }
+  if (s.identity.me && records.some(({ key }) => key === recordKey(s, "behind")))
+    s.journal.lastChange = { hostId: s.identity.me.hostId, cause: "rule-state" };
   draft.urgent = true;
   draft.needsReevaluation = true;
   persistState(draft);
@@ -69,6 +71,12 @@ export function recordCommandForAll(
     draft,
     changed.map((name) => nextVersion(s, name, { at, value })),
   );
+}
+
+export function recordBehind(draft: Draft, { hostIds, at }: WlbsEvent & { kind: "behind" }): void {
+  const value = hostIds.reduce((mask, hostId) => (mask | (1 << (hostId - 1))) >>> 0, 0);
+  if (draft.s.policies.newest && value !== recordOf(draft.s, "behind")?.value)
+    adopt(draft, [nextVersion(draft.s, "behind", { at, value })]);
 }
 
 export function recordLastRuns(draft: Draft, { timers }: WlbsEvent & { kind: "workers" }): void {

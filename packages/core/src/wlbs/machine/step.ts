@@ -70,6 +70,7 @@ import { ruleCommand } from "./rule-commands.ts";
 import {
   noteClaims,
   receiveRecords,
+  recordBehind,
   recordCommandForAll,
   recordLastRuns,
   sendRecords,
@@ -133,6 +134,8 @@ function handleEvent(draft: Draft, event: WlbsEvent): void {
       return ruleCommand(draft, event);
     case "commandForAll":
       return recordCommandForAll(draft, event);
+    case "behind":
+      return recordBehind(draft, event);
     case "installed":
       return installed(draft, event.generation, event.error);
     case "connections":

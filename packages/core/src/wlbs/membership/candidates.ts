@@ -5,6 +5,7 @@
 import { backoffMs } from "../../fleet/index.ts";
 import type { Heartbeat, MemberId } from "../state/messages.ts";
 import type { Peer } from "../state/peers.ts";
+import { behindHosts } from "../state/records.ts";
 import { type Draft, includes, memberKey, self, timing, type WlbsState } from "../state/state.ts";
 import type { MemberState } from "../table/shares.ts";
 import { isNewer } from "./epoch.ts";
@@ -161,8 +162,11 @@ export function candidates(s: WlbsState, now: number): Candidate[] {
     beat,
   }));
   const ears = [selfCandidate(s), ...found].map((candidate) => reachabilityOf(s, candidate, now));
+  const behind = behindHosts(s);
   return fullMesh(ears)
-    .map(({ candidate }) => candidate)
+    .map(({ candidate }) =>
+      behind.includes(candidate.hostId) ? { ...candidate, isBehind: true } : candidate,
+    )
     .sort((a, b) => a.hostId - b.hostId);
 }
 

@@ -14,6 +14,7 @@ import { addressesOf, trafficKey } from "../rule-traffic.ts";
 import { hasConverged } from "../state/membership.ts";
 import type { Heartbeat } from "../state/messages.ts";
 import type { Peer } from "../state/peers.ts";
+import { behindHosts } from "../state/records.ts";
 import { includes, interfaceName, policyFor, type WlbsState } from "../state/state.ts";
 import { distinctTables, type OwnerTable } from "../table/distribution.ts";
 import { formatTable } from "../table/text.ts";
@@ -187,6 +188,7 @@ export function statusOf(s: WlbsState, now: number): MachineStatus {
   const { standing, journal } = s;
   const rules = ruleViews(s);
   const waitsUntil = failbackAt(s);
+  const behind = behindHosts(s);
   return {
     cluster: s.policies.newest?.policy.cluster ?? "",
     hostId: s.identity.me?.hostId ?? 0,
@@ -207,6 +209,7 @@ export function statusOf(s: WlbsState, now: number): MachineStatus {
     findings: s.intent.isQuiet ? [] : journal.findings.list,
     ...(s.intent.isQuiet && { isQuiet: true }),
     ...(waitsUntil !== null && { failbackAt: waitsUntil }),
+    ...(behind.length > 0 && { behindHosts: behind }),
     drain: drainView(s),
     ownedCount: rules.reduce((sum, { ownedCount }) => sum + ownedCount, 0),
     drainingCount: rules.reduce((sum, { drainingCount }) => sum + drainingCount, 0),

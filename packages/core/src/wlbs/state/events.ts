@@ -100,6 +100,8 @@ export type WlbsEvent =
   | { kind: "ruleCommand"; now: number; verb: RuleVerb; target: RuleTarget; id: string }
   /** The controller sent this command to all hosts at `at`, in epoch ms. For workers, it also applies to the hosts that missed it. */
   | { kind: "commandForAll"; now: number; verb: RuleVerb; target: RuleTarget; at: number }
+  /** The hosts that have missed a release, as the controller knew them at `at`, in epoch ms. */
+  | { kind: "behind"; now: number; hostIds: readonly number[]; at: number }
   /** The result of `install` or `remove`. `error` is null on success. */
   | { kind: "installed"; now: number; generation: number; error: string | null }
   /**

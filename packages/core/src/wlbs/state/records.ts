@@ -28,8 +28,11 @@ export function initialRecords(): RecordsState {
   return { list: [], changedAt: Number.NEGATIVE_INFINITY, sent: null, heard: new Map() };
 }
 
-/** `state NAME`: the last command that a worker got on all hosts. `run UNIT`: when a timer last ran, in epoch ms. */
-export type RecordName = `state ${string}` | `run ${string}`;
+/**
+ * `state NAME`: the last command that a worker got on all hosts. `run UNIT`: when a timer last ran, in epoch ms. `behind`: the hosts that
+ * have missed a release, with bit n - 1 for host ID n.
+ */
+export type RecordName = `state ${string}` | `run ${string}` | "behind";
 
 export function recordKey({ policies }: WlbsState, name: RecordName): string {
   return digestText(`${policies.newest?.policy.cluster} ${name}`);
@@ -39,6 +42,13 @@ export function recordOf(s: WlbsState, name: RecordName): SharedRecord | undefin
   if (s.records.list.length === 0) return undefined;
   const key = recordKey(s, name);
   return s.records.list.find((record) => record.key === key);
+}
+
+/** The IDs of the hosts that have missed a release, in ascending order. */
+export function behindHosts(s: WlbsState): number[] {
+  const mask = recordOf(s, "behind")?.value ?? 0;
+  if (mask === 0) return [];
+  return Array.from({ length: 32 }, (_, bit) => bit + 1).filter((hostId) => (mask >>> (hostId - 1)) & 1);
 }
 
 /** Whether this peer has records, and they have not arrived since its claims last changed. */

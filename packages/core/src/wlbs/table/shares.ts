@@ -1,7 +1,7 @@
 /**
  * Computes each member's share of a port rule: by weight in multiple mode, and all or nothing by handling priority in single mode.
- * A host gets no share if it is draining, has closed the rule, or fails its probe. During its failback delay, or with a bad link, it gets one only if
- * no other host can take the rule.
+ * A host gets no share if it is draining, has closed the rule, or fails its probe. During its failback delay, with a bad link, or after it has
+ * missed a release, it gets one only if no other host can take the rule.
  */
 import { BUCKET_COUNT } from "../types.ts";
 import type { Share } from "./quotas.ts";
@@ -16,6 +16,8 @@ export interface MemberState {
   /** The host is in its failback delay. */
   waiting?: boolean;
   hasBadLink?: boolean;
+  /** The host has missed a release. */
+  isBehind?: boolean;
   /** False for a host that is joining. Buckets under its ID belong to its previous agent. */
   isMember?: boolean;
   /** The rules that a command has disabled or drained on the host, or that are waiting for their first probe. */
@@ -40,11 +42,16 @@ function withoutFailing(rule: Slot, open: MemberState[]): MemberState[] {
   return healthy.length === 0 && rule.probe.whenAllFail === "serve" ? open : healthy;
 }
 
-/** Excludes hosts with a bad link and then waiting ones, unless there are no others. A waiting host that serves keeps its clients. */
+/**
+ * Excludes hosts that are behind, then those with a bad link, and then waiting ones, unless there are no others. A waiting host that serves
+ * keeps its clients.
+ */
 export function preferredHosts<Member extends MemberState>(
-  members: Member[],
+  all: Member[],
   isServing: (hostId: number) => boolean,
 ): Member[] {
+  const current = all.filter(({ isBehind }) => !isBehind);
+  const members = current.length > 0 ? current : all;
   const linked = members.every(({ hasBadLink }) => hasBadLink)
     ? members
     : members.filter(({ hasBadLink }) => !hasBadLink);

@@ -65,6 +65,8 @@ export class SimulatedMachine extends FakeAgent {
   isBroken = false;
   release = oldRelease;
   installed: InventoryReport["installed"];
+  /** The IDs of the hosts that have missed a release, as the controller last named them. */
+  behindHosts: number[] = [];
   /** Its release script. Null if it has none. */
   script: ((call: ReleaseCall) => "done" | "failed") | null = () => "done";
   settingsId: string | undefined;
@@ -168,6 +170,7 @@ export class SimulatedMachine extends FakeAgent {
       cluster,
       hostId: team.indexOf(this) + 1,
       state: this.isStopped ? "stopped" : "converged",
+      ...(this.behindHosts.length > 0 && { behindHosts: this.behindHosts }),
       isDefaultHost: team.find(({ isStopped }) => !isStopped) === this,
       rules: [ruleView({ ownedCount, health: this.isBroken || this.#isRebooting ? "failing" : "healthy" })],
       ...(workers.length > 0 && { workers: this.#workerViews(workers) }),
@@ -228,6 +231,8 @@ export class SimulatedMachine extends FakeAgent {
     this.#fleet.onTouch(target, action);
     if (["wlbs.drainstop", "wlbs.stop", "mscs.pause"].includes(action)) target.isStopped = true;
     if (["wlbs.start", "mscs.resume"].includes(action)) target.isStopped = false;
+    if (verb === "wlbs.behind")
+      this.behindHosts = (args["hostIds"] ?? "").split(",").filter(Boolean).map(Number);
     if (verb === "node.update") this.release = newRelease();
     if (verb === "patch.start") this.#updates.set(args["id"], "done");
     if (verb === "patch.release" && args["restart"] && !this.#updates.has(args["id"]))
