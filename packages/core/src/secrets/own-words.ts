@@ -27,7 +27,7 @@ brace braces brackets break breaks bridge briefly bring bringing brings broadcas
 btrfs
 bucket buckets buffer build built bulk bulkhead bundle bundled bundles busy button
 bypass byte bytes
-cable cables cabling cache cached call called cancel canceled canceling cancels candidate cannot canonical capabilities card cards carriage carried carrier carries carry cascade case cast catch catching category caught cause causes
+cable cables cabling cache cached calendar call called cancel canceled canceling cancels candidate cannot canonical capabilities card cards carriage carried carrier carries carry cascade case cast catch catches catching category caught cause causes
 cells cert certain certificate certificates certutil
 cgroup
 chain chains challenge change changed changes changing channel character characters charset chat chcon check checked checker checking checkout checkpoint checkpointer checks checksum checksums chgrp child children chmod choice choices choose choosing chose chosen chown chrony chronyc chronyd chrt chunk
