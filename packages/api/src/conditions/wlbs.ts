@@ -175,6 +175,10 @@ function convergedHost(
       : `${host.node} takes no clients of ${names} until its first probe has passed.`;
     return { role: "active", word: "Probe pending", why };
   }
+  if (status.behindHosts?.includes(status.hostId)) {
+    const why = `${host.node} has missed a release. Until it has caught up, it takes only clients that no other host can.`;
+    return { role: "warn", word: "Missed a release", why };
+  }
   if (status.failbackAt !== undefined) {
     const why = `${host.node} is back, and takes only clients that no other host can for another ${duration(Math.max(1_000, status.failbackAt - now))}. Start it to end the wait.`;
     return { role: "active", word: "Failback delay", why };

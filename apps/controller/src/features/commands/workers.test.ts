@@ -96,6 +96,39 @@ it("moves it once, and leaves no host drained", async () => {
   expect(await story.auditOf("wlbs.move-worker")).toHaveLength(3);
 });
 
+it("waits for a handover in progress, and names the work that a limit cut off", async () => {
+  const show = (...views: Partial<WorkerView>[]): void => {
+    const members = [1, 2, 3].map((id) => memberView(id));
+    const usual = {
+      name: "jobs",
+      unit: "jobs.service",
+      owner: "web-2",
+      state: "enabled",
+      phase: "standby",
+    } as const;
+    for (const [index, node] of hosts.entries())
+      story.agent(node).status = wlbsStatus({
+        hostId: index + 1,
+        members,
+        workers: [{ ...usual, ...views[index] }],
+      });
+  };
+  const cutOff = { at: 1, text: "jobs.service was killed" };
+  show({ phase: "stopping", isFinishing: true }, { phase: "waiting" });
+  await eventually(async () =>
+    expect((await worker())?.reason).toContain("finishing its work on web-1, and moves to web-2"),
+  );
+  const moving = run(["move", "jobs", "--to", "web-2"]);
+  await eventually(async () => expect(await story.auditOf("wlbs.move-worker")).toHaveLength(4));
+  show({ cutOff }, { phase: "running" });
+  expect(await moving).toMatchObject({
+    code: 0,
+    out: expect.stringContaining("On web-1, jobs.service was killed."),
+  });
+  report();
+  await eventually(async () => expect((await worker())?.reason).toBe("running on web-1"));
+});
+
 it("refuses a move to a host that cannot run it", async () => {
   broken.add("web-2");
   report();

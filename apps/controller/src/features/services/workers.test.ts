@@ -63,6 +63,15 @@ it("counts a handover as planned, also to a host where it failed long ago", () =
   expect(changes.join()).not.toContain("down");
 });
 
+it("stays planned for as long as the old host finishes its work", () => {
+  const { run, text, codes, changes } = start();
+  run(120, { phase: "stopping", isFinishing: true }, "waiting");
+  expect([text(), codes()]).toEqual(["degraded: it is finishing its work on web-1, and moves to web-2", []]);
+  run(2, "standby", "starting");
+  run(1, "standby", "running");
+  expect(changes.join()).not.toContain("down");
+});
+
 it("is down when a handover does not finish", () => {
   const { run, text, codes } = start();
   run(60, "standby", "starting");

@@ -74,6 +74,10 @@ async function moveWorker(
   const phase = to === null ? undefined : workerViews(options, { policy, worker }).get(to)?.phase;
   if (to !== null && (phase === "waiting" || phase === "starting")) {
     const [from = null] = stoppingHosts(options, { policy, worker });
+    await auditCommand(options, actor, {
+      ...entry,
+      result: { code: "already", message: `${service.id} is already moving to ${to}.` },
+    });
     return outcomeOf(to, await awaitStart(options, { policy, worker, from, to }, to));
   }
   const refusal = refuseWorkerMove(service, worker, to);
