@@ -111,7 +111,6 @@ export async function startFeatures(
     }),
     "patching",
   );
-  all.add(await startRestarts(base, { deployments, patching }), "restarts");
   all.add(startDrills(base, { people, services, clusterEvents, maintenance, patching }), "drills");
   const postgresql = all.add(
     await startPostgresql(base, {
@@ -127,6 +126,7 @@ export async function startFeatures(
     "postgresql",
   );
   all.add(await startReleases(base, { nodes, status, patching }), "releases");
+  all.add(await startRestarts(base, { deployments, patching }), "restarts");
   const audit = all.add(await startAudit(base, { people, status }), "audit");
   const incidents = all.add(
     await startIncidents(base, {

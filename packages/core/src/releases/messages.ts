@@ -77,7 +77,8 @@ export const sayRelease = defineMessages({
   "worker-off": (id: string) => `${id} is off, and was not checked.`,
   "worker-unchanged": (id: string, node: string) =>
     `${id} was not checked, because ${node} was skipped and runs it.`,
-  "worker-failed": (id: string, version: string) => `${id} does not keep running with ${version}.`,
+  "worker-failed": (id: string, version: string | null) =>
+    `${id} does not keep running with ${version ?? "the new settings"}.`,
   "worker-error": (node: string, detail: string | null) => `${node}: ${detail}.`,
 
   // The result.

@@ -9,7 +9,6 @@ import type { Decision } from "../patching/progress.ts";
 import { ended, reconnectMs, waiting } from "../patching/turn.ts";
 import type { Service, ServiceNode } from "../services/index.ts";
 import { sayRelease } from "./messages.ts";
-import { hasVersion } from "./request.ts";
 
 /** Stored before the release changes anything. */
 export interface WatchedWorker {
@@ -23,7 +22,10 @@ export type WorkerRuns = ReadonlyMap<string, { node: string; since: number }>;
 
 export interface WorkerWatch {
   fleet: PatchFleet;
-  version: string;
+  /** Null after a change of the application's settings. */
+  version: string | null;
+  /** The host has the version or the settings. */
+  isChanged: (node: string) => boolean;
   workers: readonly WatchedWorker[];
   runs: WorkerRuns;
   steadyMs: number;
@@ -55,14 +57,14 @@ export function workersToWatch({ services }: PatchFleet, cluster: string): Watch
 /** Call it on every change. A run that begins while other hosts are still being changed shortens the wait at the end. */
 export function followWorkers({
   fleet,
-  version,
+  isChanged,
   runs,
   now,
-}: Pick<WorkerWatch, "fleet" | "version" | "runs" | "now">): WorkerRuns {
+}: Pick<WorkerWatch, "fleet" | "isChanged" | "runs" | "now">): WorkerRuns {
   return new Map(
     fleet.services.flatMap((service) => {
       const node = service.isWorker ? ownerOf(service)?.node : undefined;
-      if (node === undefined || !hasVersion(fleet.machine(node)?.installed, version)) return [];
+      if (node === undefined || !isChanged(node)) return [];
       const run = runs.get(service.id);
       return [[service.id, run?.node === node ? run : { node, since: now }] as const];
     }),
@@ -77,10 +79,9 @@ export function judgeWorkers(watch: WorkerWatch): Verdict {
 }
 
 function judgeWorker(watch: WorkerWatch, { id, excused }: WatchedWorker): Verdict {
-  const { fleet, version, runs, steadyMs, watchedSince, now } = watch;
+  const { fleet, version, isChanged, runs, steadyMs, watchedSince, now } = watch;
   const service = fleet.services.find((each) => each.id === id);
   if (!service || service.state === "off") return ended("done", sayRelease("worker-off", id));
-  const isChanged = (node: string): boolean => hasVersion(fleet.machine(node)?.installed, version);
   const fail = (why: Message): Verdict => ended("failed", sayRelease("worker-failed", id, version), why);
   const owner = ownerOf(service);
   // While the worker runs, a failure on a standby may be older than the version.

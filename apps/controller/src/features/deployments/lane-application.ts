@@ -56,13 +56,16 @@ export async function withApplication(lane: Lane, ended: LaneResult): Promise<La
   const halted = haltedStep(row?.steps ?? []);
   if (!halted && job.row.canceledBy !== null) throw new JobCanceled();
   if (!halted) return { ...ended, state: "failed", message };
-  const node = halted.name;
+  const undo = planId === null ? {} : { lastGoodPlanId: planId };
+  const [node] = halted.nodes;
+  // The step of the workers has no host, and a host that was refused has no log.
+  if (node === undefined || halted.state !== "failed") return { ...ended, state: "failed", message, ...undo };
   await job.updateStep(step, { data: { ...laneDataOf(step), restart: { ...restart, failedOn: node } } });
   return {
     ...ended,
     state: "failed",
-    message: paragraph(message, halted.state === "failed" && sayRestart("see-log", id, node)),
-    ...(planId !== null && { lastGoodPlanId: planId }),
+    message: paragraph(message, sayRestart("see-log", id, node)),
+    ...undo,
   };
 }
 

@@ -68,7 +68,11 @@ export class ReleaseJob implements JobKind {
     if (!target) return;
     const work: StepWork = (step) =>
       runMachine(options, { job, step }, hostWork(options, { job, step }, target));
-    const workers = new WorkerWatch(options, job, target.version);
+    const workers = new WorkerWatch(options, job, {
+      version: target.version,
+      workers: migrationDataOf(row).workers ?? [],
+      isChanged: (node) => hasVersion(machineOf(options, node)?.installed, target.version),
+    });
     try {
       for (let step = this.#nextStep(row); step; step = this.#nextStep(row))
         await job.runSteps([step], work).catch(ignoreCancel);

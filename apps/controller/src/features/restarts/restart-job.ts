@@ -19,6 +19,7 @@ import {
   type Job,
   type JobKind,
   type StepStatus,
+  type StepWork,
 } from "../jobs/job-kind.ts";
 import type { Halts } from "../patching/halts.ts";
 import { patchFleet } from "../patching/live-state.ts";
@@ -30,8 +31,9 @@ import {
 } from "../patching/machine-step.ts";
 import { readReport, sendAction, sendCommand } from "../patching/node-commands.ts";
 import { leftBehind, stepActions } from "../patching/stored-run.ts";
+import { WorkerWatch } from "../releases/worker-watch.ts";
 import type { OutdatedHosts } from "./outdated-hosts.ts";
-import { restartDataOf } from "./stored-restart.ts";
+import { isHostStep, restartDataOf } from "./stored-restart.ts";
 
 type Options = MachineStepOptions & { halts: Halts; outdated: OutdatedHosts };
 
@@ -40,7 +42,6 @@ export class RestartJob implements JobKind {
   readonly locking: JobKind["locking"];
   readonly cancelEffect = "The host that is being restarted returns to service. No more hosts are restarted.";
   readonly leftBehind = leftBehind;
-  readonly actions = stepActions;
   readonly #options: Options;
   readonly #isChild: boolean;
 
@@ -57,10 +58,24 @@ export class RestartJob implements JobKind {
 
   async run(job: Job): Promise<void> {
     const options = this.#options;
-    for (let next = this.#nextStep(job.row); next; next = this.#nextStep(job.row))
-      await job
-        .runSteps([next], (step) => runMachine(options, { job, step }, hostWork(options, step)))
-        .catch(ignoreCancel);
+    const { steps } = job.row;
+    const workers = new WorkerWatch(options, job, {
+      version: null,
+      workers: steps.flatMap((step) => restartDataOf(step).workers ?? []),
+      isChanged: (node) => steps.some(({ name, state }) => name === node && state === "done"),
+    });
+    const work: StepWork = (step) =>
+      isHostStep(step) ? runMachine(options, { job, step }, hostWork(options, step)) : workers.run(step);
+    try {
+      for (let step = this.#nextStep(job.row); step; step = this.#nextStep(job.row))
+        await job.runSteps([step], work).catch(ignoreCancel);
+    } finally {
+      workers.stop();
+    }
+  }
+
+  actions(step: JobStepRow): ReturnType<typeof stepActions> {
+    return isHostStep(step) ? stepActions(step) : [];
   }
 
   status(job: Job, step: JobStepRow): StepStatus | null {
@@ -68,7 +83,7 @@ export class RestartJob implements JobKind {
   }
 
   stepEvent({ row }: Job, step: JobStepRow): AuditEvent | null {
-    if (isUnfinished(step)) return null;
+    if (isUnfinished(step) || !isHostStep(step)) return null;
     return systemEvent({
       at: this.#options.clock.nowMs(),
       action: "patch.machine",
@@ -81,7 +96,12 @@ export class RestartJob implements JobKind {
   async conclude({ row }: Job, state: FinalState): Promise<Conclusion> {
     this.#options.halts.add(row);
     this.#options.outdated.record(row, state);
-    return { message: restartSummary(row.steps, row.canceledBy) };
+    return {
+      message: restartSummary(
+        row.steps.filter((step) => isHostStep(step) || hasFailed(step)),
+        row.canceledBy,
+      ),
+    };
   }
 
   /** A host that is taken is always finished. In a rollback, the failed host comes first, because it is out of service. */

@@ -37,14 +37,18 @@ afterAll(async () => {
 });
 beforeEach(() => {
   [restarts, failing, breaking] = [[], [], []];
+  fleet.machine("web-1").hasWorkerCrashed = () => false;
 });
 afterEach(() => expect(fleet.violations).toEqual([]));
+
+/** More fields of the cluster. */
+let more = "";
 
 async function start(mode: string | null): Promise<string> {
   const application = `    application: { units: [shop], environment: { MODE: "${mode}" } }\n`;
   const yaml = simulatedYaml({ web: 80, shop: 80 }).replace(
     "  web:\n",
-    (key) => key + (mode ? application : ""),
+    (key) => key + more + (mode ? application : ""),
   );
   const { data: plan } = await fleet.rig.mutate<PlanView>("plans.create", { yaml });
   const { data, message } = await fleet.rig.mutate<DeploymentView>("deployments.start", {
@@ -211,8 +215,27 @@ it("ends with every host serving the fleet file's settings, in seeded random his
   }
 });
 
+it("goes back if a worker crashes with the new settings after the last host has returned", async () => {
+  await deploy("calm");
+  more = "    workers: { jobs: { unit: jobs.service } }\n";
+  expect((await deploy("calm")).state).toBe("done");
+  restarts = [];
+  const id = await start("wild");
+  await untilRestarted("web-1 wild");
+  await fleet.until(async () =>
+    expect((await fleet.rig.query<JobView>("jobs.get", { id })).data.steps[0]?.message).toContain("Workers"),
+  );
+  fleet.machine("web-1").hasWorkerCrashed = () => !restarts.includes("web-1 calm");
+  expect(await ended(id)).toMatchObject({
+    why: expect.stringContaining("web/jobs does not keep running with the new settings"),
+    rollbacks: [{ state: "done" }],
+  });
+  expect(restarts.slice(2).sort()).toEqual(["web-1 calm", "web-2 calm"]);
+  await expectAllServing();
+});
+
 it("restarts the application without its environment when the file no longer names it", async () => {
   expect((await deploy(null)).state).toBe("done");
-  expect(restarts).toEqual(["web-1 none", "web-2 none"]);
+  expect(restarts.sort()).toEqual(["web-1 none", "web-2 none"]);
   await expectAllServing();
 });

@@ -2,7 +2,13 @@
 import type { Actor, RestartsContext } from "@bulkhead/api";
 import { findName, formatList, type Refusal, render } from "@bulkhead/core/fleet";
 import { defaultDurationMs, defaultSettings, refuseTaking } from "@bulkhead/core/patching";
-import { releaseDefaults, releaseOrder, sayRestart } from "@bulkhead/core/releases";
+import {
+  releaseDefaults,
+  releaseOrder,
+  sayRestart,
+  type WatchedWorker,
+  workersToWatch,
+} from "@bulkhead/core/releases";
 import { settingsId, type WlbsPolicy } from "@bulkhead/core/wlbs";
 import type { JobRow } from "@bulkhead/db";
 import { wlbsClusters } from "../../base/plan-clusters.ts";
@@ -16,6 +22,7 @@ interface Restart extends Partial<Pick<JobRow, "id" | "parentId">> {
   cluster: string;
   nodes: readonly string[];
   dataFor?(node: string): Partial<RestartData>;
+  workers?: WatchedWorker[];
   refusals?: Refusal[];
 }
 
@@ -64,7 +71,9 @@ export function restartForDeployment(options: NewRunOptions, rollout: SettingsRo
     };
   };
   const actor = controllerActor(`deployment by ${deployment.by}`);
-  return create(options, actor, { id, parentId: deployment.id, cluster: policy.cluster, nodes, dataFor });
+  const { cluster } = policy;
+  const workers = isUndoable ? workersToWatch(patchFleet(options, [cluster]), cluster) : [];
+  return create(options, actor, { id, parentId: deployment.id, cluster, nodes, dataFor, workers });
 }
 
 /** It takes the settings that the hosts have in their turn, because a deployment may be ahead of it by then. */
@@ -74,7 +83,7 @@ export function restartMissed(options: NewRunOptions, cluster: string, nodes: re
 }
 
 function create(options: NewRunOptions, actor: Actor, restart: Restart): Started {
-  const { cluster, nodes, dataFor, refusals = [], ...ids } = restart;
+  const { cluster, nodes, dataFor, workers = [], refusals = [], ...ids } = restart;
   const steps = nodes.map((name) => {
     const { machineId } = options.fleetCache.node(name) ?? {};
     const data: RestartData = {
@@ -85,6 +94,13 @@ function create(options: NewRunOptions, actor: Actor, restart: Restart): Started
     };
     return { name, clusters: [cluster], nodes: [name], data };
   });
+  if (workers.length > 0)
+    steps.push({
+      name: "Workers",
+      clusters: [cluster],
+      nodes: [],
+      data: { role: "wlbs", progress: null, workers },
+    });
   const request = {
     ...defaultSettings,
     ...releaseDefaults,
