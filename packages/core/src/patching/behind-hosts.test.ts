@@ -34,7 +34,7 @@ test.each<[string, ClusterVersions, Host[], number[]]>([
     ],
     [2],
   ],
-])("%s", (_, versions, hosts, expected) => {
+])("%s", (_, ...[versions, hosts, expected]) => {
   const usual = { installed: undefined, isListed: true, isReporting: true, isMember: true, isMarked: false };
   expect(
     hostsBehind(

@@ -83,7 +83,6 @@ export type {
   MemberId,
   Phase,
   Records,
-  SharedRecord,
   Stage,
   TableLayout,
   TablePart,

@@ -36,7 +36,7 @@ test.each<[string, Partial<TimerSettings>, Partial<TimerHistory>, object]>([
   ],
   ["a run after the boot is not repeated", { afterBootMs: 10 }, {}, { at: Number.POSITIVE_INFINITY }],
   ["a new boot runs it again", { afterBootMs: 10 }, { bootedAt: 950 }, { at: 1_000 }],
-])("%s", (_, settings, history, expected) => {
+])("%s", (_, ...[settings, history, expected]) => {
   const start = planTimerStart(
     { ...none, ...settings },
     { lastRunAt: 900, nextCalendarAt: null, bootedAt: 0, now: 1_000, ...history },
