@@ -44,6 +44,6 @@ it.each(["it is Marked-1", "pw=Marked-1", "/in?as=Marked-1", "redis://:Marked-1@
 
 it("masks it as the whole value of any field that is not a name", () => {
   const freeText = slots.filter(({ shape }) => shape.pattern === undefined);
-  const names = ["database", "gateways", "ports", "sources", "status", "unit", "user", "vip"];
+  const names = ["database", "gateways", "ports", "sources", "status", "unit", "units", "user", "vip"];
   expect(leaking("Marked-1", freeText)).toEqual(names);
 });
