@@ -1,5 +1,7 @@
 /** Changes of an application's settings on a real controller and database, with simulated agents. Each case continues from the one before. */
+
 import type { DeploymentView, FleetSnapshot, JobView, PlanView } from "@bulkhead/api";
+import { serviceWithLog } from "@bulkhead/api/conditions";
 import { startTestServer, type TestDatabase, type TestServer } from "@bulkhead/db/testing/database";
 import * as fc from "fast-check";
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from "vitest";
@@ -151,7 +153,9 @@ it("points the problem of a failing host at the application, with its log", asyn
   host.journal = [{ at: 1, priority: 3, source: "shop", message: "out of memory", isCut: false }];
   host.isBroken = true;
   await fleet.until(async () => {
-    const { services } = (await fleet.rig.query<FleetSnapshot>("fleet.snapshot")).data;
+    const { services, problems } = (await fleet.rig.query<FleetSnapshot>("fleet.snapshot")).data;
+    const problem = problems.find(({ code }) => code === "probe-fails");
+    expect(problem && serviceWithLog(services, problem)?.log).toEqual(["out of memory"]);
     expect(services.find(({ id }) => id === "web/http")).toMatchObject({
       applicationUnits: ["shop.service"],
       fix: expect.stringContaining("--unit shop.service"),

@@ -4,7 +4,7 @@ import { withPeriod } from "../../fleet/index.ts";
 import { linkFix } from "../../services/nodes.ts";
 import { serviceId } from "../../services/service.ts";
 import { type Suspect, suspectFix } from "../../services/suspect.ts";
-import { unitFix } from "../../services/units.ts";
+import { applicationFix, unitFix } from "../../services/units.ts";
 import { connectionFix, notReporting } from "./nodes.ts";
 import type { OfMember, OfNode, ProblemText } from "./text.ts";
 
@@ -12,6 +12,8 @@ type Silent = OfNode & { isOnline: boolean };
 type Absent = OfMember & { cause: string | null };
 interface FailingProbe {
   unit: string | null;
+  /** The units of the cluster's application. */
+  application?: readonly string[];
   suspect?: Suspect | undefined;
   holdMs?: number;
 }
@@ -114,8 +116,15 @@ export const hostTexts = {
     message: `${effect(rule)} its health probe has no result yet.`,
     fix: "Wait for the first result, which takes at most the probe's period plus its timeout.",
   }),
-  "probe-fails": ({ unit: server, suspect, holdMs = 0, ...rule }: OfRule & FailingProbe) => {
+  "probe-fails": ({
+    unit: server,
+    application = [],
+    suspect,
+    holdMs = 0,
+    ...rule
+  }: OfRule & FailingProbe) => {
     const unit = suspect ? null : server;
+    const [first, ...others] = suspect === "application" || (!suspect && !unit) ? application : [];
     const repair = suspect ? suspectFix(suspect, rule.node) : `Repair the service on ${rule.node}.`;
     return {
       message:
@@ -123,7 +132,9 @@ export const hostTexts = {
           ? `${effect(rule)} ${unit ?? "its health probe"} keeps failing and recovering. While healthier hosts exist, it must pass for ${holdMs / 1000} s before it returns.`
           : `${effect(rule)} ${unit ? `${unit} fails its health check` : "its health probe is failing"}.`,
       fix: `${repair}${holdMs > 0 ? "" : " The host takes clients again as soon as the probe passes."}`,
-      ...(unit && unitFix(rule.cluster, unit, [rule.node])),
+      ...(first
+        ? applicationFix(rule.cluster, [first, ...others], [rule.node])
+        : unit && unitFix(rule.cluster, unit, [rule.node])),
     };
   },
 };

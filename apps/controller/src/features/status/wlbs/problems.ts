@@ -107,14 +107,22 @@ interface Host {
 }
 
 /** The port rules that an otherwise healthy host does not serve normally. */
-export function ruleProblems(cluster: Cluster, { node, status }: WlbsHostSnapshot): Problem[] {
+export function ruleProblems(
+  cluster: Cluster,
+  { node, status }: WlbsHostSnapshot,
+  application: readonly string[] = [],
+): Problem[] {
   if (!status) return [];
   return cluster.rules.flatMap((rule) =>
-    rule.mode === "disabled" ? [] : (ruleProblem(cluster, { node, status }, rule) ?? []),
+    rule.mode === "disabled" ? [] : (ruleProblem(cluster, { node, status, application }, rule) ?? []),
   );
 }
 
-function ruleProblem(cluster: Cluster, { node, status }: Host, rule: WlbsRule): Problem | null {
+function ruleProblem(
+  cluster: Cluster,
+  { node, status, application }: Host & { application: readonly string[] },
+  rule: WlbsRule,
+): Problem | null {
   const { name, vip, startPort } = rule;
   const create = creatorFor(cluster, node);
   const view = status.rules.find((one) => one.name === name);
@@ -131,7 +139,13 @@ function ruleProblem(cluster: Cluster, { node, status }: Host, rule: WlbsRule): 
   if (isServing && cluster.findings.some(({ kind }) => kind === "probe-fails-everywhere")) return null;
   return create("probe-fails", `probe ${name}`, {
     severity: isServing ? "note" : "warn",
-    args: { ...args, unit: unitOf(rule), suspect: suspectOf(rule, view), holdMs: view.holdMs ?? 0 },
+    args: {
+      ...args,
+      unit: unitOf(rule),
+      application,
+      suspect: suspectOf(rule, view),
+      holdMs: view.holdMs ?? 0,
+    },
     evidence: view.healthText ? [probeResult(view.healthText, rule)] : [],
   });
 }

@@ -55,7 +55,8 @@ export function wlbsView(input: WlbsViewInput): WlbsView {
       ? null
       : (live.get(host.node)?.lastSeenAt ?? storedLastSeenAt?.(host.node) ?? null);
     const problem = hostProblem(cluster, host, { now, lastSeenAt });
-    if (!problem) return [...ruleProblems(cluster, host), ...workerProblems(cluster, host)];
+    if (!problem)
+      return [...ruleProblems(cluster, host, policy.application?.units), ...workerProblems(cluster, host)];
     sentences.push(messageWithAge(problem, now), problem.fix);
     return problem;
   });
