@@ -4,7 +4,7 @@ export { databaseNameHint, databaseNamePattern } from "./mscs/databases/fields.t
 export * from "./mscs/fields.ts";
 export * from "./mscs/resources/types.ts";
 export * from "./node-units.ts";
-export * from "./wlbs/application.ts";
+export * from "./wlbs/application-fields.ts";
 export * from "./wlbs/commands.ts";
 export * from "./wlbs/fields.ts";
 export * from "./wlbs/keepalived.ts";

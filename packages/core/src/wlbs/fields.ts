@@ -9,7 +9,7 @@ import {
   required,
   type Shape,
 } from "../fleet/index.ts";
-import { applicationFields } from "./application.ts";
+import { applicationFields } from "./application-fields.ts";
 import { ruleShape } from "./rule-fields.ts";
 import { workerShape } from "./worker-fields.ts";
 

@@ -14,7 +14,7 @@
  *   later than `wakeAt`.
  */
 
-export * from "./application.ts";
+export * from "./application-fields.ts";
 export { checkPorts } from "./check-ports.ts";
 export * from "./client-evidence.ts";
 export * from "./commands.ts";

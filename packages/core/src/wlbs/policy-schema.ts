@@ -5,7 +5,7 @@ import type { ValuesOf } from "../fleet/index.ts";
 import { address, hostId, name, port, prefixLength } from "../fleet/schema-parts.ts";
 import { probesMax } from "../probes/fields.ts";
 import { probe } from "../probes/schema.ts";
-import { applicationFields } from "./application.ts";
+import { applicationFields } from "./application-fields.ts";
 import { clusterFields, hostFields } from "./fields.ts";
 import { ruleFields } from "./rule-fields.ts";
 import { portRangesMax } from "./rule-ports.ts";
