@@ -179,6 +179,8 @@ export interface PlanValidation {
   report: Pick<ValidationReport, "id" | "at" | "by" | "result" | "planHash"> | null;
 }
 
+type DeliveryState = "waiting" | "sent" | "accepted" | "refused" | "offline";
+
 export interface DeploymentView extends Partial<DeploymentOutcome> {
   id: string;
   planId: string;
@@ -201,8 +203,10 @@ export interface DeploymentView extends Partial<DeploymentOutcome> {
   nodes: {
     node: string;
     generation: number;
-    state: "waiting" | "sent" | "accepted" | "refused" | "offline";
+    state: DeliveryState;
     refusal: Refusal | null;
+    /** The node's `state` in the automatic rollback of its cluster or pair. */
+    rollback?: DeliveryState;
   }[];
 }
 
@@ -414,7 +418,7 @@ export interface ApiContext {
       input: Grant & { name: string; days: number | null },
     ): Promise<{ token: string; id: string }>;
     list(): Promise<ApiTokenView[]>;
-    revoke(actor: Actor, id: string): Promise<void>;
+    revoke(actor: Actor, id: string): Promise<{ revoked: string } | Missing>;
   };
   people: PeopleContext;
   setup: {

@@ -68,13 +68,10 @@ export const tokens = router({
   /** Lists names and last use, but never token values. */
   list: needs("people", "fleet").query(({ ctx }) => ctx.tokens.list()),
 
-  /** Takes effect immediately. */
+  /** Takes effect immediately. 404 for an unknown ID. */
   revoke: needs("people", "fleet")
     .input(z.object({ id: idInput }))
-    .mutation(async ({ ctx, input }) => {
-      await ctx.tokens.revoke(ctx.actor, input.id);
-      return { revoked: input.id };
-    }),
+    .mutation(async ({ ctx, input }) => unwrap(await ctx.tokens.revoke(ctx.actor, input.id))),
 });
 
 export const credentials = router({

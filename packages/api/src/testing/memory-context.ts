@@ -314,6 +314,7 @@ function accountParts(
       list: async () => [],
       async revoke(_by, id) {
         note("tokens.revoke", id);
+        return { revoked: id };
       },
     },
     people: {

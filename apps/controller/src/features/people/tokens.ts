@@ -52,7 +52,9 @@ export function tokensService({ db, clock }: TokenServiceOptions): ApiContext["t
       });
     },
     async revoke(actor, id) {
-      await db.change((tx) => revokeApiToken(tx, actor, { id, at: clock.nowMs() }));
+      const isRevoked = await db.change((tx) => revokeApiToken(tx, actor, { id, at: clock.nowMs() }));
+      const fix = "To list the tokens with their IDs, run: bulkhead credentials";
+      return isRevoked ? { revoked: id } : { missing: `API token ${id}`, fix };
     },
   };
 }
