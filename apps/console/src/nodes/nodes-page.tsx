@@ -37,7 +37,8 @@ function NodeList() {
       </Page>
     );
   const silent = fleet.nodes.filter(
-    ({ name, online }) => !online && machineState(fleet, name).state === "unreachable",
+    ({ name, online, plannedWork }) =>
+      !online && !plannedWork && machineState(fleet, name).state === "unreachable",
   );
   const states = fleet.nodes.map(({ name }) => machineState(fleet, name));
   const open = () => goTo("/machines?enrol");

@@ -1,6 +1,7 @@
 /** A healthy machine without clients is named for the reason why it has none. */
 import type { FleetSnapshot } from "@bulkhead/api";
 import { machineCounts, machineState } from "@bulkhead/api/conditions";
+import type { MaintenanceWindow } from "@bulkhead/core/incidents";
 import { sampleView } from "@bulkhead/core/mscs/testing/sample";
 import { primary, replica, replicatedGroup } from "@bulkhead/core/mscs/testing/sample-replicas";
 import type { Service, ServiceNode } from "@bulkhead/core/services";
@@ -48,4 +49,20 @@ test("counts put only nouns in the plural", () => {
   const fleet = fleetOf({ isReplicated: true });
   const states = ["db-1", "db-1", "db-2", "witness-1", "witness-1"].map((name) => machineState(fleet, name));
   expect(machineCounts(states)).toBe("2 serving, 1 replica, 2 witnesses");
+});
+
+test.each<[string, Partial<MaintenanceWindow>, string]>([
+  ["db-1", {}, "Serving, silenced"],
+  ["db-2", {}, "Replica, silenced"],
+  ["witness-1", {}, "Witness, silenced"],
+  ["db-1", { isAutomatic: true }, "Serving, silenced"],
+  ["witness-1", { isAutomatic: true }, "In maintenance"],
+])("%s with a window %o is %s", (name, change, word) => {
+  const plannedWork = { name, reason: "New switch", by: "Ada", beganAt: 0, until: 1, ...change };
+  const fleet = {
+    ...fleetOf({ isReplicated: true }),
+    nodes: nodes.map((node) => (node.name === name ? { ...node, plannedWork } : node)),
+  };
+  expect(machineState(fleet, name)).toMatchObject({ word, why: expect.stringContaining("New switch") });
+  expect(machineCounts([machineState(fleet, "db-1")])).toBe("1 serving");
 });

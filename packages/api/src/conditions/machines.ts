@@ -33,6 +33,8 @@ const machineLabels = {
 
 export interface MachineState extends Condition {
   state: keyof typeof machineLabels;
+  /** Present if `word` also says that the machine is silenced. */
+  plainWord?: string;
 }
 
 type Part = ServiceNode & { service: Service };
@@ -72,8 +74,12 @@ export function machineState(fleet: FleetSnapshot, name: string): MachineState {
   const window = node.plannedWork;
   // A window on a whole cluster leaves its healthy machines as they are.
   if (!window || (window.name !== name && found.role === "ok")) return found;
-  const text = windowText(window);
-  return is("maintenance", `${text} ${found.why ?? ""}`.trim());
+  const why = `${windowText(window)} ${found.why ?? ""}`.trim();
+  // An automatic window belongs to work on the machine, whereas an admin's window changes nothing on it.
+  if (found.state === "maintenance" || (window.isAutomatic && found.state !== "serving"))
+    return is("maintenance", why);
+  const { role, word } = found;
+  return { ...found, role: role === "ok" ? role : "off", word: `${word}, silenced`, plainWord: word, why };
 }
 
 export const hasConnected = ({ lastSeenAt, enrolledAt }: NodeSnapshot): boolean =>
@@ -195,7 +201,7 @@ const pluralWords: Partial<Record<MachineState["state"], string>> = {
 
 /** For example "4 serving, 2 replicas, 1 witness". */
 export function machineCounts(states: readonly MachineState[]): string {
-  return [...Map.groupBy(states, ({ word }) => word.toLowerCase())]
+  return [...Map.groupBy(states, ({ plainWord, word }) => (plainWord ?? word).toLowerCase())]
     .map(([word, same]) => {
       const [, second] = same;
       return `${count(same.length)} ${(second && pluralWords[second.state]) ?? word}`;

@@ -193,12 +193,12 @@ it("reports a lost database node once, with the outage of its group", async () =
   expect((await causes()).map(({ root }) => root.code)).toEqual(["node-unclean"]);
 });
 
-it("has one word for a stopped host and for a machine in a maintenance window", async () => {
+it("a stopped host is in maintenance, and a silenced machine keeps its state", async () => {
   story.agent("web-3").status = wlbsStatus({ hostId: 3, state: "stopped" });
   expect(
     (await story.rig.mutate("work.begin", { name: "db-1", reason: "New disk", forMs: 600_000 })).status,
   ).toBe(200);
   await eventually(async () =>
-    expect(await states("web-3", "db-1")).toEqual(["In maintenance", "In maintenance"]),
+    expect(await states("web-3", "db-1")).toEqual(["In maintenance", "Unreachable, silenced"]),
   );
 });
