@@ -1,6 +1,6 @@
 /** Formats deployments for a terminal. */
 import type { DeploymentView } from "@bulkhead/api";
-import { deploymentStatus } from "@bulkhead/api/conditions";
+import { deploymentStatus, rolloutStatus } from "@bulkhead/api/conditions";
 import { shortHash } from "@bulkhead/core/format";
 import { redeployCommands } from "./job-commands.ts";
 import { refusalText, table, timeText } from "./output.ts";
@@ -18,8 +18,8 @@ export function deploymentText(view: DeploymentView): string {
     ...(summary ? [`Summary: ${summary}`] : []),
     ...(comment ? [`Comment: ${comment}`] : []),
     ...nodes.map(
-      ({ node, state, refusal }) =>
-        `  ${node}: ${state}${refusal === null ? "" : `\n${refusalText(refusal)}`}`,
+      (one) =>
+        `  ${one.node}: ${rolloutStatus(view, one)}${one.refusal === null ? "" : `\n${refusalText(one.refusal)}`}`,
     ),
   ].join("\n");
 }

@@ -1,7 +1,7 @@
 /** Lists deployments, patch runs, maintenance, drills and other jobs, and plans that were never applied. */
 
 import { type DeploymentView } from "@bulkhead/api";
-import { type Condition, patchRunCondition } from "@bulkhead/api/conditions";
+import { type Condition, patchRunCondition, rolloutCounts } from "@bulkhead/api/conditions";
 import { shortHash } from "@bulkhead/core/format";
 import { zonedTime } from "@bulkhead/core/patching/request";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
@@ -70,9 +70,13 @@ const columns: Column<Change>[] = [
 const noteOf = (...parts: unknown[]): string => parts.filter(Boolean).join(" · ");
 
 function fromDeployment(deployment: DeploymentView, currentHash: unknown): Change {
-  const { id, summary, comment, nodes, planHash } = deployment;
-  const progress = `${nodes.filter(({ state }) => state === "accepted").length} of ${nodes.length} accepted`;
-  const note = noteOf(shortHash(id), planHash === currentHash && "current", progress, comment);
+  const { id, summary, comment, planHash } = deployment;
+  const note = noteOf(
+    shortHash(id),
+    planHash === currentHash && "current",
+    rolloutCounts(deployment),
+    comment,
+  );
   const condition = deploymentCondition(deployment);
   return { ...deployment, kind: "deployment", title: summary || "Deployment", note, condition };
 }

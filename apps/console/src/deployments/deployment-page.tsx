@@ -1,6 +1,6 @@
 /** A single deployment with live progress: its services, the state of each node and any refusal. */
 
-import { deploymentStatus } from "@bulkhead/api/conditions";
+import { deploymentStatus, rolloutCounts } from "@bulkhead/api/conditions";
 import { duration, shortHash } from "@bulkhead/core/format";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
@@ -68,11 +68,7 @@ export function DeploymentPage({ id }: { id: string }) {
       <ServiceResults services={deployment.services ?? []} />
       <Section
         title="Nodes"
-        note={
-          deployment.nodes.length === 0
-            ? "No nodes changed."
-            : `${deployment.nodes.filter((node) => node.state === "accepted").length} of ${deployment.nodes.length} nodes accepted`
-        }
+        note={deployment.nodes.length === 0 ? "No nodes changed." : rolloutCounts(deployment)}
       >
         {deployment.nodes.length === 0 ? null : <NodeList deployment={deployment} />}
       </Section>
@@ -129,7 +125,7 @@ function NodeList({ deployment }: { deployment: Deployment }) {
   return (
     <ul className="divide-y rounded-md border bg-surface">
       {deployment.nodes.map((node) => {
-        const condition = rolloutCondition(node);
+        const condition = rolloutCondition(deployment, node);
         return (
           <li key={node.node} className="grid gap-2 px-4 py-2.5">
             <p className="flex flex-wrap items-baseline gap-x-4">

@@ -1,6 +1,12 @@
 /** Status labels for nodes, deployments and audit outcomes. */
 import type { DeploymentView, FleetSnapshot } from "@bulkhead/api";
-import { type Condition, type DeploymentStatus, deploymentStatus } from "@bulkhead/api/conditions";
+import {
+  type Condition,
+  type DeploymentStatus,
+  deploymentStatus,
+  type RolloutStatus,
+  rolloutStatus,
+} from "@bulkhead/api/conditions";
 import type { AuditEvent, AuditOutcome } from "@bulkhead/core/audit";
 import { isRecord } from "@bulkhead/core/fleet";
 import { faultCauses } from "@bulkhead/core/incidents";
@@ -33,17 +39,25 @@ export function deploymentCondition(deployment: DeploymentView): Condition {
   return { ...deploymentLabels[deploymentStatus(deployment)], why };
 }
 
-const rolloutLabels: Record<DeploymentView["nodes"][number]["state"], Omit<Condition, "why">> = {
+const rolloutLabels: Record<RolloutStatus, Omit<Condition, "why">> = {
   waiting: { role: "off", word: "Waiting" },
   sent: { role: "active", word: "Sent" },
   accepted: { role: "ok", word: "Accepted" },
   refused: { role: "bad", word: "Refused" },
   offline: { role: "unknown", word: "Not connected" },
+  "not changed": { role: "off", word: "Not changed" },
+  unconfirmed: { role: "unknown", word: "Sent, but not confirmed" },
+  "rolling back": { role: "active", word: "Rolling back" },
+  "rolled back": { role: "warn", word: "Rolled back" },
+  "not rolled back": { role: "bad", word: "Not rolled back" },
 };
 
 /** The status of one node within a deployment. */
-export function rolloutCondition(node: DeploymentView["nodes"][number]): Condition {
-  return { ...rolloutLabels[node.state], why: node.refusal?.message ?? null };
+export function rolloutCondition(
+  deployment: DeploymentView,
+  node: DeploymentView["nodes"][number],
+): Condition {
+  return { ...rolloutLabels[rolloutStatus(deployment, node)], why: node.refusal?.message ?? null };
 }
 
 export const outcomeLabels: Record<AuditOutcome, Condition> = {

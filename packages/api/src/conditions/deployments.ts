@@ -14,3 +14,29 @@ export function deploymentStatus(
   if (rollbacks.length > 0) return view.state === "running" ? "rolling back" : "rolled back";
   return view.queue?.isQueued ? "queued" : view.state;
 }
+
+type DeployedNode = DeploymentView["nodes"][number];
+
+export type RolloutStatus =
+  DeployedNode["state"] | "not changed" | "unconfirmed" | "rolling back" | "rolled back" | "not rolled back";
+
+/** What has happened to one node. Its `state` only says how far the new policy got. */
+export function rolloutStatus(view: Pick<DeploymentView, "state">, node: DeployedNode): RolloutStatus {
+  const { state, rollback } = node;
+  const isRunning = view.state === "running";
+  if (state === "waiting") return isRunning && rollback === undefined ? state : "not changed";
+  if (state === "refused" || state === "offline") return state;
+  if (rollback === undefined) return state === "sent" && !isRunning ? "unconfirmed" : state;
+  if (rollback === "accepted") return "rolled back";
+  return isRunning && (rollback === "waiting" || rollback === "sent") ? "rolling back" : "not rolled back";
+}
+
+/** For example "2 of 3 accepted", or "1 rolled back, 2 not changed". */
+export function rolloutCounts(view: Pick<DeploymentView, "state" | "nodes">): string {
+  const { nodes } = view;
+  if (nodes.every(({ rollback }) => rollback === undefined))
+    return `${nodes.filter(({ state }) => state === "accepted").length} of ${nodes.length} accepted`;
+  return [...Map.groupBy(nodes, (node) => rolloutStatus(view, node))]
+    .map(([status, same]) => `${same.length} ${status}`)
+    .join(", ");
+}

@@ -99,6 +99,8 @@ describe("a wrong probe path", () => {
       rollbackOf: failed?.id,
       services: [{ result: "working" }],
     });
+    expect(out).toContain("  web-1: rolled back\n  web-2: not changed\n  web-3: not changed");
+    expect(out).toContain("  db-1: accepted\n");
     expect([got("/nope"), running()]).toEqual([["web-1"], ["/ok", "/ok", "/ok"]]);
     expect(await file()).toBe(withProbe("/ok", fleetYaml({ groupIp: "10.77.0.51" })));
     expect(story.agent("db-1").bundles.at(-1)?.policy.wall.vips).toHaveLength(1);

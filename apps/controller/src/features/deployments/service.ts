@@ -1,5 +1,5 @@
 /** The `intent`, `plans` and `deployments` parts of the API context. */
-import { type ApiContext, readInBatches, type UndoRequest } from "@bulkhead/api";
+import { type ApiContext, type DeploymentView, readInBatches, type UndoRequest } from "@bulkhead/api";
 import type { Db } from "@bulkhead/db";
 import type { ChangeFeed } from "../../base/change-feed.ts";
 import type { JobRunner } from "../jobs/job-runner.ts";
@@ -68,25 +68,24 @@ export function deploymentsService(options: DeployServiceOptions): ApiContext["d
     async apply(actor, order) {
       const result = await applyPlan(applier, actor, order);
       if ("refusals" in result) return result;
-      return deploymentView(result, runner.get(result.id));
+      return await deploymentView(db, result, runner.get(result.id));
     },
     async get(prefix) {
       const ids =
         prefix.length === idLength ? [prefix] : await db.deployments.idsStartingWith(prefix.toLowerCase());
       if (ids.length > 1) return { refusals: [ambiguousId(prefix)] };
       const row = await db.deployments.get(ids[0] ?? prefix);
-      return row ? deploymentView(row, runner.get(row.id)) : null;
+      return row ? await deploymentView(db, row, runner.get(row.id)) : null;
     },
     async undoFile(id) {
       const row = await db.deployments.get(id);
       return row && (await undoFile({ db, fleetCache: applier.fleetCache }, row));
     },
     list: ({ limit, before }) =>
-      readInBatches<ReturnType<typeof deploymentView>>({ limit, perQuery: 10 }, async (count, last) =>
-        (await db.deployments.list(count, last?.id ?? before)).map((row) =>
-          deploymentView(row, runner.get(row.id)),
-        ),
-      ),
+      readInBatches<DeploymentView>({ limit, perQuery: 10 }, async (count, last) => {
+        const rows = await db.deployments.list(count, last?.id ?? before);
+        return await Promise.all(rows.map((row) => deploymentView(db, row, runner.get(row.id))));
+      }),
     live: (id, signal) => liveDeployment(options, id, signal),
   };
 }
@@ -104,7 +103,7 @@ async function* liveDeployment(
     seen = rollouts.changes;
     const row = await db.deployments.get(id);
     if (!row) return;
-    const view = deploymentView(row, runner.get(row.id));
+    const view = await deploymentView(db, row, runner.get(row.id));
     const text = JSON.stringify(view);
     if (text !== shown) yield view;
     shown = text;

@@ -2,7 +2,7 @@
 import type { DeploymentView } from "@bulkhead/api";
 import type { DeploymentOutcome } from "@bulkhead/core/deployments";
 import { compareNames, type Message, paragraph, render, verbatim } from "@bulkhead/core/fleet";
-import type { DeploymentNodeState, DeploymentRow, JobRow, JobStepRow } from "@bulkhead/db";
+import type { Db, DeploymentNodeState, DeploymentRow, JobRow, JobStepRow } from "@bulkhead/db";
 import { hasFailed, isUnfinished, type Job, namesOf } from "../jobs/job-kind.ts";
 import { jobMessage } from "../jobs/messages.ts";
 import { say } from "./messages.ts";
@@ -11,8 +11,18 @@ import { inputOf, laneDataOf } from "./rollout-job.ts";
 type Nodes = DeploymentRow["nodes"];
 
 /** Omits the signed bundles. `job` is null once the deployment has finished. */
-export function deploymentView(row: DeploymentRow, job: Job | null): DeploymentView {
+export async function deploymentView(
+  db: Pick<Db, "deployments">,
+  row: DeploymentRow,
+  job: Job | null,
+): Promise<DeploymentView> {
   const queue = row.state === "running" ? queueOf(job) : null;
+  const why = row.state === "running" ? render(progressOf(row.nodes, job?.row.steps ?? [], queue)) : row.why;
+  const outcome = row.outcome ?? outcomeOf(job?.row.steps ?? [], []);
+  const rollbacks = await Promise.all(
+    outcome.rollbacks.flatMap(({ id }) => (id ? db.deployments.get(id) : [])),
+  );
+  const restored = restoredNodes(rollbacks.filter((one) => one !== null));
   return {
     id: row.id,
     planId: row.planId,
@@ -21,17 +31,29 @@ export function deploymentView(row: DeploymentRow, job: Job | null): DeploymentV
     startedAt: row.startedAt,
     finishedAt: row.finishedAt,
     by: row.by,
-    why: row.state === "running" ? render(progressOf(row.nodes, job?.row.steps ?? [], queue)) : row.why,
+    why,
     ...(queue && { queue: { ...queue, text: render(queue.text) } }),
     ...(row.canceledBy === null ? {} : { canceledBy: row.canceledBy }),
     summary: row.summary,
     comment: row.comment,
     rollbackOf: row.rollbackOf,
-    ...(row.outcome ?? outcomeOf(job?.row.steps ?? [], [])),
+    ...outcome,
     nodes: row.nodes
-      .map(({ node, generation, state, refusal }) => ({ node, generation, state, refusal }))
+      .map(({ node, generation, state, refusal }) => {
+        const rollback = restored.get(node);
+        return { node, generation, state, refusal, ...(rollback && { rollback }) };
+      })
       .sort((a, b) => compareNames(a.node, b.node)),
   };
+}
+
+/** The nodes to which the rollbacks return an earlier configuration, each with its state there. */
+function restoredNodes(rollbacks: readonly DeploymentRow[]): Map<string, DeploymentNodeState> {
+  return new Map(
+    rollbacks.flatMap(({ nodes, followUps }) =>
+      nodes.filter(({ node }) => !followUps.includes(node)).map(({ node, state }) => [node, state] as const),
+    ),
+  );
 }
 
 /** A rollback that is not among `finished` counts as running. */
@@ -117,11 +139,7 @@ type NodesCode = "has-policy" | "may-apply" | "gets-later" | "not-sent" | "not-r
 export function resultOf(job: JobRow, all: Nodes, rollbacks: readonly DeploymentRow[]): Message | null {
   const { state, steps, canceledBy } = job;
   // The rollback's result says what these nodes run.
-  const rolledBack = new Set(
-    rollbacks.flatMap((row) =>
-      row.nodes.map(({ node }) => node).filter((node) => !row.followUps.includes(node)),
-    ),
-  );
+  const rolledBack = restoredNodes(rollbacks);
   const nodes = all.filter(({ node }) => !rolledBack.has(node));
   const about = (nodeState: DeploymentNodeState, code: NodesCode) => {
     const names = inState(nodes, nodeState);
