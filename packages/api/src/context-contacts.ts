@@ -10,11 +10,14 @@ export interface ContactView extends Contact {
   secrets: string[];
   /** A setting that works, but probably not as intended. */
   warning: string | null;
-  /** The time of the first failed attempt (epoch ms) and the latest error; null if delivery works. */
+  /** `ready`: the last test or notification has reached every recipient. `untested`: none was sent with these settings. */
+  state: "untested" | "ready" | "failing";
+  /** The time of the first failed attempt (epoch ms) and the latest error; null unless it is failing. */
   failing: { since: number; why: string } | null;
 }
 
 export interface ContactTest {
+  /** False if any recipient was rejected. */
   hasArrived: boolean;
   /** The receiver's response, or the delivery error. */
   answer: string;

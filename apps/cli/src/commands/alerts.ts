@@ -92,12 +92,12 @@ function readFieldValue({ name, isSecret, isLong }: ContactField, options: RawOp
 
 function listText(contacts: readonly ContactView[]): string {
   if (contacts.length === 0) return "No contact points yet. To add one, see: bulkhead alerts add mail --help";
-  const rows = contacts.map(({ name, kind, settings, least, failing }) => [
+  const rows = contacts.map(({ name, kind, settings, least, state, failing }) => [
     name,
     kind,
     settings["to"] ?? "(secret)",
     subjectsOf({ kind, least }),
-    failing ? `failing since ${timeText(failing.since)}: ${failing.why}` : "ready",
+    failing ? `failing since ${timeText(failing.since)}: ${failing.why}` : state,
   ]);
   return [
     table(["contact point", "kind", "to", "notified of", "state"], rows),

@@ -106,15 +106,18 @@ export function Contacts() {
   );
 }
 
-function ContactState({ contact: { failing, warning } }: { contact: Contact }) {
-  if (failing === null && warning !== null)
+function ContactState({ contact: { state, failing, warning } }: { contact: Contact }) {
+  if (failing === null)
     return (
       <div>
-        <State role="warn" word="Ready" />
-        <p className="max-w-[44ch] break-words text-muted">{warning}</p>
+        {state === "untested" ? (
+          <State role="unknown" word="Untested" />
+        ) : (
+          <State role={warning === null ? "ok" : "warn"} word="Ready" />
+        )}
+        {warning === null ? null : <p className="max-w-[44ch] break-words text-muted">{warning}</p>}
       </div>
     );
-  if (failing === null) return <State role="ok" word="Ready" />;
   return (
     <div>
       <State role="bad" word="Failing" />

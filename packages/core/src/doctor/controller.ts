@@ -11,7 +11,7 @@ import type { Risk } from "./risk.ts";
 export interface ControllerReadiness {
   place: Place;
   /** `untested`: no test notification was sent since its settings last changed. */
-  contacts: readonly { name: string; state: "works" | "fails" | "untested" }[];
+  contacts: readonly { name: string; state: "ready" | "failing" | "untested" }[];
   /** Another service alerts when the controller's requests stop. */
   hasDeadMansSwitch: boolean;
   lastBackupAt: number | null;
@@ -35,7 +35,7 @@ const backupAgeMaxMs = 7 * 86_400_000;
 type Contacts = ControllerReadiness["contacts"];
 
 const contactText = ({ name, state }: Contacts[number]): string =>
-  state === "fails"
+  state === "failing"
     ? `The last delivery or test failed for ${name}.`
     : `${name} has not been tested with its current settings.`;
 
@@ -119,7 +119,7 @@ export function controllerRisks(facts: ControllerReadiness, now: number): Risk[]
 function contactRisk({ place, contacts }: ControllerReadiness): Risk | null {
   const [first] = contacts;
   if (first === undefined) return createRisk("no-alert-contact", { place }, say("no-contact"));
-  if (contacts.some(({ state }) => state === "works")) return null;
+  if (contacts.some(({ state }) => state === "ready")) return null;
   const untested = contacts.find(({ state }) => state === "untested")?.name;
   return untested === undefined
     ? createRisk("no-alert-contact", { place }, say("contacts-failing", first.name, contacts))

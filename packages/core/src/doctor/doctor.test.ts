@@ -99,7 +99,7 @@ it.each([
 
 it.each<[Partial<ControllerReadiness>, string]>([
   [{}, ""],
-  [{ contacts: [{ name: "duty", state: "fails" }] }, "serious no-alert-contact"],
+  [{ contacts: [{ name: "duty", state: "failing" }] }, "serious no-alert-contact"],
   [{ lastBackupAt: now - 8 * dayMs }, "warning no-recent-backup"],
   [{ lastNightlyBackupAt: now }, ""],
   [{ lastBackupAt: null, lastNightlyBackupAt: now }, "warning backup-on-controller"],
@@ -116,7 +116,7 @@ it.each<[Partial<ControllerReadiness>, string]>([
 ])("judges a controller with %j", (change, expected) => {
   const facts: ControllerReadiness = {
     place: { kind: "controller", name: "a" },
-    contacts: [{ name: "duty", state: "works" }],
+    contacts: [{ name: "duty", state: "ready" }],
     hasDeadMansSwitch: true,
     lastBackupAt: now,
     lastCopyAt: null,

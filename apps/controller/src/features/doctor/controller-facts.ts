@@ -1,5 +1,5 @@
 /** Collects the facts about the controller itself. It sends no test notification. */
-import type { ContactView, ControllerView } from "@bulkhead/api";
+import type { ControllerView } from "@bulkhead/api";
 import { getsIncidents } from "@bulkhead/core/contacts";
 import type { ControllerReadiness } from "@bulkhead/core/doctor";
 import { formatList } from "@bulkhead/core/fleet";
@@ -13,9 +13,7 @@ export async function controllerFacts(sources: Sources): Promise<ControllerReadi
   const { contacts } = notifications.notifier;
   return {
     place: controllerPlace(),
-    contacts: await Promise.all(
-      contacts.filter(getsIncidents).map((contact) => contactState(sources, contact)),
-    ),
+    contacts: contacts.filter(getsIncidents).map(({ name, state }) => ({ name, state })),
     hasDeadMansSwitch: contacts.some((contact) => !getsIncidents(contact) && contact.failing === null),
     lastBackupAt: Number(await db.settings.get(lastBackupSetting)) || null,
     lastNightlyBackupAt: Number(await db.settings.get(lastNightlyBackupSetting)) || null,
@@ -27,19 +25,6 @@ export async function controllerFacts(sources: Sources): Promise<ControllerReadi
       .filter(({ state }) => state !== "active")
       .map((one) => ({ url: one.url, obstacle: obstacleOf(one) })),
   };
-}
-
-async function contactState(
-  { db }: Sources,
-  { name, failing }: ContactView,
-): Promise<ControllerReadiness["contacts"][number]> {
-  if (failing !== null) return { name, state: "fails" };
-  const events = await db.audit.list({ object: name, action: "alerts", limit: 50 });
-  const last = events.find(
-    ({ object, outcome }) => object.kind === "contact" && object.name === name && outcome !== "refused",
-  );
-  if (last?.action !== "alerts.test-contact") return { name, state: "untested" };
-  return { name, state: last.outcome === "done" ? "works" : "fails" };
 }
 
 function obstacleOf({ state, problem, unreachedBy }: ControllerView): string | null {

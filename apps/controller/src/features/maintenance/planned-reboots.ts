@@ -9,36 +9,30 @@ import {
   pairNodePresence,
   rebootWindow,
 } from "@bulkhead/core/incidents";
-import { createSerialQueue } from "@bulkhead/runtime";
 import type { Base } from "../../base/feature.ts";
 import { bestView, nodeReports } from "../../base/reports/pair-reports.ts";
-
-const settingKey = "planned-reboots";
+import { StoredMap } from "../../base/stored-map.ts";
 
 type Options = Pick<Base, "db" | "fleetCache" | "live" | "clock" | "log">;
 
 export class PlannedReboots {
   readonly #options: Options;
-  readonly #mutex = createSerialQueue();
-  #nodes = new Map<string, PlannedReboot>();
-  #isStored = true;
-  #isSaving = false;
-  #isFailing = false;
+  readonly #nodes: StoredMap<PlannedReboot>;
 
   constructor(options: Options) {
     this.#options = options;
+    this.#nodes = new StoredMap({ ...options, key: "planned-reboots", what: "planned reboots" });
   }
 
-  async open(): Promise<void> {
-    const stored = await this.#options.db.settings.get(settingKey);
-    this.#nodes = new Map(JSON.parse(stored ?? "[]") as [string, PlannedReboot][]);
+  open(): Promise<void> {
+    return this.#nodes.open();
   }
 
   /** Up to date when called, so that no snapshot shows a rebooting node without its window. */
   windows(): MaintenanceWindow[] {
     const now = this.#options.clock.nowMs();
-    for (const node of this.#nodes.keys()) this.#follow(node);
-    return [...this.#nodes].flatMap(([node, reboot]) => rebootWindow(node, reboot, now) ?? []);
+    for (const node of this.#nodes.entries.keys()) this.#follow(node);
+    return [...this.#nodes.entries].flatMap(([node, reboot]) => rebootWindow(node, reboot, now) ?? []);
   }
 
   /** Call it with every status report, because a drain at shutdown can take less than a second. */
@@ -50,41 +44,27 @@ export class PlannedReboots {
 
   /** Ends the node's window early. */
   forget(node: string): void {
-    if (this.#nodes.delete(node)) this.#isStored = false;
+    this.#nodes.delete(node);
   }
 
   /** Call it once a second. */
   check(): void {
-    for (const node of this.#nodes.keys()) this.#follow(node);
-    if (!this.#isStored && !this.#isSaving) void this.save();
+    for (const node of this.#nodes.entries.keys()) this.#follow(node);
+    this.#nodes.check();
   }
 
-  /** Never rejects. A failed write is retried by the next check. */
   save(): Promise<void> {
-    const { db, log } = this.#options;
-    return this.#mutex.run(async () => {
-      if (this.#isStored) return;
-      [this.#isStored, this.#isSaving] = [true, true];
-      try {
-        await db.notes.set(settingKey, JSON.stringify([...this.#nodes]));
-        this.#isFailing = false;
-      } catch (error) {
-        if (!this.#isFailing) log.warn({ err: error }, "could not store planned reboots; will retry");
-        [this.#isStored, this.#isFailing] = [false, true];
-      }
-      this.#isSaving = false;
-    });
+    return this.#nodes.save();
   }
 
   #follow(node: string): void {
     const now = this.#options.clock.nowMs();
     const presence = this.#presenceOf(node, now);
-    const before = this.#nodes.get(node) ?? null;
+    const before = this.#nodes.entries.get(node) ?? null;
     const after = presence && followReboot(before, presence, now);
     if (after === before) return;
     if (after) this.#nodes.set(node, after);
     else this.#nodes.delete(node);
-    this.#isStored = false;
   }
 
   /** Null if the node is neither a host nor a node of a pair. */

@@ -25,6 +25,7 @@ it("adds, tests and removes a contact point without ever showing its secret", as
   const to = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
   const add = ["alerts", "add", "webhook", "duty", "--to", to];
   expect(await bulkhead(add)).toMatchObject({ code: 0, out: expect.stringContaining("alerts test duty") });
+  expect((await bulkhead(["alerts"])).out).toMatch(/duty .* untested/);
   expect(await bulkhead(["alerts", "test", "duty"])).toMatchObject({
     code: 1,
     out: "Test message not delivered: it answered 401 Unauthorized: who are you?",
@@ -51,6 +52,34 @@ it("adds, tests and removes a contact point without ever showing its secret", as
   expect(JSON.stringify([data, records.data])).not.toContain("sesame");
   expect((await bulkhead(["alerts", "remove", "duty"])).code).toBe(0);
   expect((await bulkhead(["alerts"])).out).toContain("No contact points");
+});
+
+it("is failing from a failed test until a message arrives, also after a restart", async () => {
+  let status = 500;
+  const server = createServer((_, response) => response.writeHead(status).end()).listen(0, "127.0.0.1");
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  const to = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+  const set = (change: object) =>
+    story.rig.mutate("alerts.setContact", { name: "night", kind: "webhook", settings: { to }, ...change });
+  const state = async () => {
+    const { data } = await story.rig.query<Outputs["alerts"]["contacts"]>("alerts.contacts");
+    return [data[0]?.state, ...(await story.snapshot()).problems.map(({ code }) => code)];
+  };
+  await set({});
+  await story.rig.mutate("alerts.testContact", { name: "night" });
+  await set({ least: "error" });
+  await story.rig.restart();
+  expect(await state()).toEqual(["failing", "contact-failing"]);
+  expect((await bulkhead(["alerts"])).out).toMatch(/failing since .*: it answered 500/);
+  status = 200;
+  await story.rig.mutate("alerts.testContact", { name: "night" });
+  await story.rig.restart();
+  expect(await state()).toEqual(["ready"]);
+  await set({ settings: { to, bearer: "new" } });
+  await story.rig.restart();
+  expect(await state()).toEqual(["untested"]);
+  await story.rig.mutate("alerts.removeContact", { name: "night" });
 });
 
 it.each([

@@ -1,6 +1,7 @@
 /** Sends incidents by email. All emails about one incident form a single thread. */
 import { hostname } from "node:os";
 import { type Contact, messageText, notificationId } from "@bulkhead/core/contacts";
+import { formatList } from "@bulkhead/core/fleet";
 import { createTransport } from "nodemailer";
 import { Refused, responseTimeoutMs } from "../../base/outbound/post.ts";
 import { connectTo, ehloName } from "./mail-connection.ts";
@@ -12,6 +13,16 @@ interface NodemailerError extends Error {
   responseCode?: number;
   /** The server rejected the email permanently. */
   permanent?: boolean;
+}
+
+/** The other recipients have the email, so it must not be sent again. */
+export class PartlyDelivered extends Error {
+  readonly answer: string;
+
+  constructor(response: string, rejected: readonly string[]) {
+    super(`the server rejected ${formatList(rejected)}`);
+    this.answer = `${response}, but ${this.message}`;
+  }
 }
 
 const ports = { starttls: 587, tls: 465, none: 25 };
@@ -69,10 +80,9 @@ export async function sendMail(
       headers: { "Auto-Submitted": "auto-generated" },
       signal,
     });
-    const missed = sent.rejectedErrors?.map(({ response }) => response) ?? [];
-    return missed.length === 0
-      ? sent.response
-      : `${sent.response}; some recipients were rejected: ${missed.join("; ")}`;
+    const missed = sent.rejectedErrors?.map(({ recipient, response }) => `${recipient} (${response})`) ?? [];
+    if (missed.length > 0) throw new PartlyDelivered(sent.response, missed);
+    return sent.response;
   } catch (error) {
     const { code, responseCode, permanent = false, message: why } = error as NodemailerError;
     // These codes mean that the connection works but this email was rejected.

@@ -186,3 +186,43 @@ it("a webhook that rejects one incident and fails on another still gets the rest
     expect(headers["webhook-signature"]).toBe(`v1,${expected}`);
   }
 });
+
+it("a rejected recipient fails a test and the contact point, but the others get each email once", async () => {
+  const subjects: string[] = [];
+  const smtp = new SMTPServer({
+    authOptional: true,
+    disabledCommands: ["STARTTLS"],
+    onRcptTo: ({ address }, _session, done) =>
+      done(
+        address.startsWith("gone") ? Object.assign(new Error("no such user"), { responseCode: 550 }) : null,
+      ),
+    onData(stream, _session, done) {
+      let raw = "";
+      stream.on("data", (chunk) => (raw += String(chunk)));
+      stream.on("end", () => {
+        subjects.push(/^Subject: (.*)/m.exec(raw)?.[1] ?? "");
+        done();
+      });
+    },
+  }).listen(0, "127.0.0.1");
+  onTestFinished(() => void smtp.close());
+  await once(smtp, "listening");
+  const settings = {
+    from: "bulkhead@example.org",
+    to: "ann@example.org, gone@example.org",
+    server: `127.0.0.1:${(smtp.address() as AddressInfo).port}`,
+    encryption: "none",
+  };
+  await add({ name: "team", kind: "mail", least: "warn", settings });
+  await keep("partly", "web-3 is lost.");
+  const { notifier } = await startNotifier();
+  const why = "the server rejected gone@example.org (550 no such user)";
+  await eventually(() => expect(notifier.contacts).toMatchObject([{ state: "failing", failing: { why } }]));
+  await expect(notifier.test("team")).rejects.toThrow(why);
+  await keep("partly", "web-3 is lost.", Date.now());
+  await eventually(async () =>
+    expect(await test.db.notices.ofIncident("partly")).toMatchObject([{ isOver: true }]),
+  );
+  expect(subjects.filter((subject) => subject.includes("web-3"))).toHaveLength(2);
+  expect(notifier.contacts).toMatchObject([{ state: "failing" }]);
+});

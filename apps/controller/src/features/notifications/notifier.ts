@@ -26,12 +26,15 @@ import {
   testIncident,
   withMessageAt,
 } from "@bulkhead/core/contacts";
+import { isSameJson } from "@bulkhead/core/fleet";
 import type { Incident } from "@bulkhead/core/incidents";
 import { createProblem, type Problem } from "@bulkhead/core/problems";
 import type { Db, NoticeRow } from "@bulkhead/db";
 import { type Clock, createSerialQueue, type Logger, type SerialQueue } from "@bulkhead/runtime";
 import { Refused } from "../../base/outbound/post.ts";
 import { RetryingSender } from "../../base/outbound/retrying-sender.ts";
+import { Deliveries } from "./deliveries.ts";
+import { PartlyDelivered } from "./mail.ts";
 import { digestSenders, type Notification, sendNotification, sendSignal } from "./send.ts";
 
 /** A notification is dropped this long after its incident ended, because it is no longer useful. */
@@ -40,7 +43,7 @@ const staleMs = 3 * 24 * 3_600_000;
 const shutdownWaitMs = 3_000;
 
 export interface NotifierOptions {
-  db: Pick<Db, "contacts" | "notices">;
+  db: Pick<Db, "contacts" | "notes" | "notices" | "settings">;
   /** The console's address, for links; null if it is not configured. */
   consoleUrl: string | null;
   /** Incidents that must be sent without the database; see `IncidentWatch.unstored`. */
@@ -75,24 +78,27 @@ export class Notifier {
   /** Sent notifications, by contact point and open incident. May be ahead of the database. */
   readonly #sent = new Map<string, SentNotification[]>();
   readonly #remindMs = new Map<string, number>();
+  readonly #deliveries: Deliveries;
   #changeCount = 0;
   readonly #abort = new AbortController();
 
   constructor(options: NotifierOptions) {
     this.#options = options;
+    this.#deliveries = new Deliveries(options);
   }
 
   async open(): Promise<void> {
     for (const contact of await this.#options.db.contacts.list()) this.put(contact);
+    await this.#deliveries.open();
   }
 
   get contacts(): ContactView[] {
-    return [...this.#contacts.values()].map(viewOf);
+    return [...this.#contacts.values()].map((point) => this.#viewOf(point));
   }
 
   get problems(): Problem[] {
     return [...this.#contacts.values()].flatMap((point) => {
-      const { name, failing } = viewOf(point);
+      const { name, failing } = this.#viewOf(point);
       if (failing === null) return [];
       return createProblem(
         "contact-failing",
@@ -116,6 +122,7 @@ export class Notifier {
   /** Adds or replaces a contact point. Call it after the contact point is stored. */
   put(contact: Contact): ContactView {
     const { clock, log, unstored = () => [] } = this.#options;
+    if (!this.#isCurrent(contact)) this.#deliveries.delete(contact.name);
     // Wait for notifications in flight to the old settings, so that they are not sent again.
     const before = this.#close(this.#contacts.get(contact.name));
     const forward = async (signal: AbortSignal) => {
@@ -140,12 +147,13 @@ export class Notifier {
       misses: new Map(),
     };
     this.#contacts.set(contact.name, point);
-    return viewOf(point);
+    return this.#viewOf(point);
   }
 
   drop(name: string): void {
     void this.#close(this.#contacts.get(name));
     this.#contacts.delete(name);
+    this.#deliveries.delete(name);
   }
 
   /** Call it once a second. */
@@ -156,6 +164,7 @@ export class Notifier {
       outlet.check();
       fallback.check();
     }
+    this.#deliveries.check();
   }
 
   /** Waits for the attempts that `check` has started. */
@@ -170,12 +179,18 @@ export class Notifier {
     for (const { outlet } of this.#contacts.values()) outlet.retryNow();
   }
 
-  /** Sends a test notification, and rejects if that fails. If it succeeds, pending notifications are sent immediately. */
+  /** Sends a test notification, and rejects unless every recipient accepts it. If it succeeds, pending notifications are sent immediately. */
   async test(name: string): Promise<string> {
     const point = this.#contacts.get(name);
     if (!point) throw new Error(`contact point ${name} no longer exists`);
     const incident = testIncident(this.#options.clock.nowMs());
-    const answer = await this.#send(point.contact, { what: "test", incident });
+    const { contact } = point;
+    const sending = sendNotification(
+      contact,
+      this.#notificationOf({ what: "test", incident }),
+      this.#abort.signal,
+    );
+    const answer = await this.#noted(contact, sending).finally(() => this.#deliveries.save());
     point.outlet.retryNow();
     return answer;
   }
@@ -193,6 +208,7 @@ export class Notifier {
     const cancel = this.#options.clock.after(shutdownWaitMs, () => this.#abort.abort());
     await Promise.all([...this.#contacts.values()].map((point) => this.#close(point)));
     cancel();
+    await this.#deliveries.save();
   }
 
   async #close(point: ContactState | undefined): Promise<void> {
@@ -201,7 +217,7 @@ export class Notifier {
 
   async #signal(point: ContactState, signal: AbortSignal): Promise<void> {
     const startedMs = this.#options.clock.monotonicMs();
-    await sendSignal(point.contact, signal);
+    await this.#noted(point.contact, sendSignal(point.contact, signal), signal);
     point.nextRemindMs = startedMs + signalPeriodMs;
   }
 
@@ -273,7 +289,11 @@ export class Notifier {
       const messages = due.map((update) => this.#notificationOf(update).message);
       const message = digestOf(messages, consoleUrl === null ? null : `${consoleUrl}/incidents`);
       try {
-        this.#record(point, due, await send(contact, { id, message }, this.#abort.signal));
+        this.#record(
+          point,
+          due,
+          await this.#accepted(contact, send(contact, { id, message }, this.#abort.signal)),
+        );
         return true;
       } catch (error) {
         // The receiver may object to only one of them, which must not block the others for good.
@@ -345,7 +365,47 @@ export class Notifier {
   }
 
   #send(contact: Contact, update: Update): Promise<string> {
-    return sendNotification(contact, this.#notificationOf(update), this.#abort.signal);
+    return this.#accepted(
+      contact,
+      sendNotification(contact, this.#notificationOf(update), this.#abort.signal),
+    );
+  }
+
+  /** A notification that has reached some recipients counts as sent. */
+  #accepted(contact: Contact, sending: Promise<string>): Promise<string> {
+    return this.#noted(contact, sending).catch((error: unknown) => {
+      if (error instanceof PartlyDelivered) return error.answer;
+      throw error;
+    });
+  }
+
+  /** Makes the result the contact point's state, unless the attempt was aborted or its settings have changed meanwhile. */
+  async #noted(contact: Contact, sending: Promise<string>, signal = this.#abort.signal): Promise<string> {
+    try {
+      const answer = await sending;
+      if (this.#isCurrent(contact)) this.#deliveries.arrived(contact);
+      return answer;
+    } catch (error) {
+      if (this.#isCurrent(contact) && !signal.aborted) this.#deliveries.failed(contact, error);
+      throw error;
+    }
+  }
+
+  #isCurrent({ name, kind, settings }: Contact): boolean {
+    const current = this.find(name);
+    return current?.kind === kind && isSameJson(current.settings, settings);
+  }
+
+  #viewOf({ contact, outlet, fallback }: ContactState): ContactView {
+    const last = this.#deliveries.entries.get(contact.name);
+    const failing = last ?? outlet.failing ?? fallback.failing;
+    return {
+      ...contact,
+      ...shownSettings(contact),
+      warning: signingSecretWarning(contact.settings["secret"]),
+      state: failing ? "failing" : last === null ? "ready" : "untested",
+      failing,
+    };
   }
 
   #notificationOf(update: Update): Notification {
@@ -358,13 +418,3 @@ export class Notifier {
 }
 
 const keyOf = ({ name }: Contact, { id }: Incident): string => `${name} ${id}`;
-
-function viewOf({ contact, outlet, fallback }: ContactState): ContactView {
-  const failing = outlet.failing ?? fallback.failing;
-  return {
-    ...contact,
-    ...shownSettings(contact),
-    warning: signingSecretWarning(contact.settings["secret"]),
-    failing,
-  };
-}

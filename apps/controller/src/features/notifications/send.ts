@@ -19,7 +19,7 @@ export interface Digest {
 
 /**
  * Resolves with the receiver's response once it has accepted the notification. Rejects with `Refused` if the receiver rejects this
- * notification, and with another error if the receiver is unreachable.
+ * notification, with `PartlyDelivered` if it rejects some recipients, and with another error if the receiver is unreachable.
  */
 export type Sender<T = Notification> = (
   contact: Contact,

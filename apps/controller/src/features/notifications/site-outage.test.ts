@@ -69,6 +69,7 @@ async function start(kind: ContactKind, statusOf: (body: string) => number = () 
     },
     find: () => state.alerts,
     changes: () => new Map(),
+    busyPairs: () => [],
     isServed: () => true,
     describe: async (incident) => incident,
     onChange: () => notifier.hurry(),
@@ -79,7 +80,7 @@ async function start(kind: ContactKind, statusOf: (body: string) => number = () 
   };
   const notifier = new Notifier({
     ...common,
-    db: { contacts: test.db.contacts, notices: { ...test.db.notices, open } },
+    db: { ...test.db, notices: { ...test.db.notices, open } },
     consoleUrl: "https://bulkhead.example.org",
     unstored: () => watch.unstored,
   });

@@ -1,8 +1,9 @@
 /** `features/jobs/resume.test.ts` covers the unfinished jobs of version 0.2. */
 import type { FailoverRecord } from "@bulkhead/core/mscs";
-import { expect, it } from "vitest";
+import { expect, it, onTestFinished } from "vitest";
 import type { Outputs } from "../../testing/rig.ts";
 import { startStory } from "../../testing/story.ts";
+import { startWebhook } from "../../testing/webhook-receiver.ts";
 
 const story = startStory();
 const at = Date.now() - 86_400_000;
@@ -42,4 +43,29 @@ it("adds the events to stored failovers, once per database", async () => {
     { ...online, event: { code: "online", subject: "ip" } },
   ];
   expect(await stored()).toEqual([{ ...failover, outage, steps }]);
+});
+
+it("takes the state of each contact point from its last test", async () => {
+  const pager = await startWebhook(story.rig, "error");
+  onTestFinished(() => pager.close());
+  const contacts = async () => (await story.rig.query<Outputs["alerts"]["contacts"]>("alerts.contacts")).data;
+  for (const name of ["broken", "new"])
+    await story.rig.mutate("alerts.setContact", {
+      name,
+      kind: "webhook",
+      least: "error",
+      settings: { to: `${story.rig.controller.url}/trpc/nothing` },
+    });
+  for (const { name } of await contacts())
+    if (name !== "new") await story.rig.mutate("alerts.testContact", { name });
+  await story.store(async (tx) => {
+    await tx.settings.set("migrated contact tests", "false");
+    await tx.settings.set("contact-deliveries", "[]");
+  });
+  await story.rig.restart();
+  expect(await contacts()).toMatchObject([
+    { name: "broken", state: "failing", failing: { why: expect.stringContaining("it answered") } },
+    { name: "duty", state: "ready" },
+    { name: "new", state: "untested" },
+  ]);
 });

@@ -7,6 +7,8 @@
  */
 import { withStepEvents } from "@bulkhead/core/stored";
 import type { Base } from "../../base/feature.ts";
+import type { Failing } from "../../base/outbound/retrying-sender.ts";
+import { deliveriesSetting } from "../../features/notifications/deliveries.ts";
 import { importAgentUpdate, importKeyRotations, importRollouts } from "./unfinished-jobs.ts";
 
 /** Never rename one: its name is in its mark. */
@@ -15,6 +17,7 @@ const migrations: Record<string, (base: Base) => Promise<void>> = {
   "key rotations": importKeyRotations,
   "agent update": importAgentUpdate,
   failovers: addFailoverEvents,
+  "contact tests": importContactTests,
 };
 
 /** A migration that fails becomes a problem, and runs again at the next start. */
@@ -32,4 +35,21 @@ export async function runMigrations(base: Base): Promise<void> {
 async function addFailoverEvents({ db }: Base): Promise<void> {
   for (const { pair, record } of await db.mscs.failoversWithoutEvents())
     await db.mscs.noteFailover(pair, withStepEvents(record));
+}
+
+/** Up to version 0.6, only the audit log had the result of a contact point's test. */
+async function importContactTests({ db }: Base): Promise<void> {
+  const results: [string, Failing | null][] = [];
+  for (const { name } of await db.contacts.list()) {
+    const events = await db.audit.list({ object: name, action: "alerts", limit: 50 });
+    const last = events.find(
+      ({ object, outcome }) => object.kind === "contact" && object.name === name && outcome !== "refused",
+    );
+    if (last?.action !== "alerts.test-contact") continue;
+    results.push([
+      name,
+      last.outcome === "done" ? null : { since: last.at, why: String(last.detail["answer"]) },
+    ]);
+  }
+  await db.notes.set(deliveriesSetting, JSON.stringify(results));
 }
