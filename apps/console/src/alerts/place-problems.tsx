@@ -1,10 +1,9 @@
 /** One card per root cause. */
 
 import { plural } from "@bulkhead/core/format";
-import { type Problem, problemId } from "@bulkhead/core/problems";
+import { type Problem, problemId, rootCauses } from "@bulkhead/core/problems";
 import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
 import { ProblemNotice } from "./problem-notice.tsx";
-import { rootCauses } from "./root-causes.ts";
 
 /** More notices than this would push the rest of the page off the screen. */
 const maxVisible = 3;

@@ -3,10 +3,10 @@
 import type { FleetSnapshot } from "@bulkhead/api";
 import { setupLabel, stateLabels } from "@bulkhead/api/conditions";
 import { plural } from "@bulkhead/core/format";
+import { rootCauses } from "@bulkhead/core/problems";
 import { type Service, worstServicesFirst } from "@bulkhead/core/services";
 import { type StateRole, worstRole } from "@bulkhead/ui/state.tsx";
 import { problemRole } from "../alerts/problem-display.ts";
-import { rootCauses } from "../alerts/root-causes.ts";
 
 interface Status {
   role: StateRole;

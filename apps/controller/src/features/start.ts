@@ -130,6 +130,7 @@ export async function startFeatures(
   const audit = all.add(await startAudit(base, { people, status }), "audit");
   const incidents = all.add(
     await startIncidents(base, {
+      jobs,
       services,
       serviceHistory,
       clusterEvents,

@@ -134,11 +134,12 @@ function oldestFirst(problems: readonly IncidentProblem[]): IncidentProblem[] {
 }
 
 function recorded(alert: PlacedAlert): IncidentProblem {
-  const { code, key, severity, message, fix, evidence, since, service, subject, rootCause } = alert;
+  const { code, key, severity, message, fix, evidence, since, service, subject, concerns, rootCause } = alert;
   const about = {
     ...(rootCause !== undefined && { rootCause }),
     ...(service && { service }),
     ...(subject?.kind === "node" && { node: subject.name }),
+    ...(concerns !== undefined && { concerns }),
   };
   return { code, key, ...about, severity, text: message, cure: fix, evidence, beganAt: since, endedAt: null };
 }
@@ -147,6 +148,7 @@ function recorded(alert: PlacedAlert): IncidentProblem {
 function refreshed(old: IncidentProblem, current: PlacedAlert | undefined, now: number): IncidentProblem {
   if (!current) return { ...old, endedAt: old.endedAt ?? now };
   const latest = {
+    ...(old.concerns !== undefined && { concerns: old.concerns }),
     ...recorded(current),
     beganAt: old.beganAt,
     severity: old.severity === "error" ? old.severity : current.severity,

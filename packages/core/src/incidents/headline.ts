@@ -2,8 +2,8 @@
 import { compareNames, formatList } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
 import type { Place } from "../problems/index.ts";
+import { lostHosts, lostMembers, lostWitness } from "./losses.ts";
 import {
-  type Downtime,
   downtimesOf,
   failoversOf,
   groupServiceId,
@@ -11,7 +11,7 @@ import {
   isOutage,
   outagesOf,
 } from "./outages.ts";
-import type { Incident, IncidentProblem } from "./types.ts";
+import type { Incident, IncidentProblem, Outage } from "./types.ts";
 
 /**
  * A service that is down, then the one that was down last, then one that fails some clients. Otherwise the first error or the first
@@ -41,7 +41,7 @@ export function titleOf(incident: Pick<Incident, "title" | "troubles">): string 
   return incident.title ?? mainProblem(incident)?.text ?? "";
 }
 
-/** The incident's worst fact so far. */
+/** What is down now. Otherwise the main event, which a later outage only adds to. */
 export function worstFact(incident: Incident, facts: IncidentFacts): string {
   const troubles = incident.troubles.filter(isOutage);
   const down = troubles.flatMap(({ service, endedAt }) => (service && endedAt === null ? [service] : []));
@@ -52,14 +52,39 @@ export function worstFact(incident: Incident, facts: IncidentFacts): string {
     ...failoversOf(incident, facts).map(({ group }) => groupServiceId(incident, group)),
   ]);
   const outages = outagesOf(incident, facts).filter(({ service }) => own.has(service));
-  const downtimes = downtimesOf(outages, facts.now);
-  const [longest] = downtimes;
-  if (down.length === 1 || !longest) return mainProblem(incident)?.text ?? "";
-  return failoverText(incident, facts, longest) ?? pastOutageText(downtimes, longest);
+  const isHarming = incident.troubles.some(({ service, endedAt }) => service && endedAt === null);
+  if (down.length === 1 || (isHarming && outages.length === 0)) return mainProblem(incident)?.text ?? "";
+  const loss = firstLoss(incident, facts);
+  const laterAt = (loss?.beganAt ?? Number.POSITIVE_INFINITY) + survivedMs;
+  const first = outages.filter(({ beganAt }) => beganAt <= laterAt);
+  const failovers = facts.failovers.filter(({ startedAt, from }) => startedAt <= laterAt || from === null);
+  const main =
+    failoverText(incident, { ...facts, failovers }, first) ??
+    pastOutageText(first, facts.now) ??
+    (loss ?? mainProblem(incident))?.text ??
+    "";
+  const later = pastOutageText(
+    outages.filter(({ beganAt }) => beganAt > laterAt),
+    facts.now,
+  );
+  return later === null ? main : `${main} Later, ${later}`;
+}
+
+/** A service that lasts this long after the loss of a machine has survived it. */
+const survivedMs = 5_000;
+
+/** The loss of a host, if the incident began with it, or the first loss of a node whose groups have failed over. */
+function firstLoss(incident: Incident, facts: IncidentFacts): IncidentProblem | undefined {
+  const [host] = lostHosts(incident);
+  if (host) return host.beganAt <= incident.beganAt + survivedMs ? host : undefined;
+  const [failover] = failoversOf(incident, facts);
+  return lostMembers(incident).find(({ concerns }) => concerns === failover?.from);
 }
 
 /** Null unless the loss of one node explains the longest downtime. */
-function failoverText(incident: Incident, facts: IncidentFacts, longest: Downtime): string | null {
+function failoverText(incident: Incident, facts: IncidentFacts, outages: readonly Outage[]): string | null {
+  const [longest] = downtimesOf(outages, facts.now);
+  if (!longest) return null;
   const failovers = failoversOf(incident, facts).filter(({ cause }) => cause !== "resource-failed");
   const main = failovers.findLast(({ group }) => groupServiceId(incident, group) === longest.service);
   if (!main?.from || longest.count > 1) return null;
@@ -72,10 +97,15 @@ function failoverText(incident: Incident, facts: IncidentFacts, longest: Downtim
   );
   const verb = isWithoutStandby ? `now ${groups.length === 1 ? "runs" : "run"} on` : "failed over to";
   const standby = isWithoutStandby ? ` No node can take over until ${from} is back.` : "";
-  return `${from} failed. ${formatList(groups)} ${verb} ${to} (${duration(longest.totalMs)} interruption).${standby}`;
+  const witness = outages.map((outage) => lostWitness(incident, outage)).find(Boolean);
+  const failed = witness === undefined ? from : `${from} and the witness ${witness}`;
+  return `${failed} failed. ${formatList(groups)} ${verb} ${to} (${duration(longest.totalMs)} interruption).${standby}`;
 }
 
-function pastOutageText(downtimes: readonly Downtime[], longest: Downtime): string {
+function pastOutageText(outages: readonly Outage[], now: number): string | null {
+  const downtimes = downtimesOf(outages, now);
+  const [longest] = downtimes;
+  if (!longest) return null;
   const time = duration(longest.totalMs);
   const isExact = downtimes.every(({ totalMs }) => duration(totalMs) === time);
   const subject = `${formatList(downtimes.map(({ service }) => service))} ${downtimes.length === 1 ? "was" : "were"}`;

@@ -12,6 +12,7 @@ export {
 } from "./maintenance-window.ts";
 export * from "./node-incidents.ts";
 export { faultCauses, type IncidentFacts, isOutage, type ServicePeriod } from "./outages.ts";
+export * from "./pair-work.ts";
 export { partsOf } from "./parts.ts";
 export {
   followReboot,

@@ -1,6 +1,9 @@
 /** What clients experienced during an incident, from the services' history and the pair's failovers. */
+
+import { withItsStop } from "../mscs/history/owners.ts";
 import type { FailoverRecord } from "../mscs/index.ts";
 import { serviceId } from "../services/index.ts";
+import { lostMembers, quorumReason } from "./losses.ts";
 import type { Incident, IncidentProblem, Outage } from "./types.ts";
 
 /** A stretch of time in which a service was in one state. */
@@ -39,10 +42,12 @@ export function failoversOf({ troubles }: Incident, { failovers }: IncidentFacts
       ({ beganAt }) =>
         beganAt >= startedAt - failoverSlackMs && beganAt <= (endedAt ?? startedAt) + failoverSlackMs,
     );
+  const isFault = ({ cause, from }: FailoverRecord): boolean =>
+    faultCauses.includes(cause) ||
+    (cause === "quorum-lost" && lostMembers({ troubles }).some(({ concerns }) => concerns === from));
   return failovers
-    .filter(
-      ({ cause, outcome, from, to }) => faultCauses.includes(cause) && outcome === "online" && from !== to,
-    )
+    .map((record) => withItsStop(record, failovers))
+    .filter((record) => isFault(record) && record.outcome === "online" && record.from !== record.to)
     .filter(coincides)
     .toSorted((a, b) => a.startedAt - b.startedAt);
 }
@@ -58,7 +63,9 @@ export function outagesOf(incident: Incident, facts: IncidentFacts): Outage[] {
     if (known.some((outage) => outage.service === service)) return [];
     return [{ service, title: group, reason: detail, beganAt: startedAt, endedAt }];
   });
-  return [...known, ...missed].toSorted((a, b) => a.beganAt - b.beganAt);
+  return [...known, ...missed]
+    .map((outage) => ({ ...outage, reason: quorumReason(incident, outage) ?? outage.reason }))
+    .toSorted((a, b) => a.beganAt - b.beganAt);
 }
 
 /** The periods in which all or some clients of a service failed. */

@@ -234,3 +234,56 @@ it("leads with the problem that explains the worst one, and leaves only its fix 
     remaining: disk.cure,
   });
 });
+
+it("keeps a lost host as the main event when the others pause later", () => {
+  const text = "web-2 is lost. The other hosts have taken over its clients.";
+  const lost = problem({
+    // Its peers see it return before its agent connects.
+    code: "host-not-reporting",
+    node: "web-2",
+    text: "web-2 is not reporting.",
+    wordings: [{ at: 1_000, code: "host-lost", severity: "warn", text, evidence: [] }],
+    endedAt: 60_000,
+  });
+  const pause = { ...outage("http", 33_000), beganAt: 30_000 };
+  const periods = [period("http", "degraded", [4_000, 30_000]), period("http", "down", [30_000, 33_000])];
+  expect(described([lost, pause], { periods })).toMatchObject({
+    title: `${text} Later, data/http was down for 3 s: db failed.`,
+    actions: "Moved the clients of web-2 to the other hosts.",
+  });
+  expect(described([lost, outage("http", 60_000)])).toMatchObject({
+    title: "data/http was down for 59 s: db failed.",
+    actions: "No automatic action.",
+  });
+});
+
+it("names the witness as a cause, whether it failed with the node or later", () => {
+  const noQuorum = problem({ code: "no-quorum", concerns: "witness-1", endedAt: 50_000 });
+  const nodeDown = { ...noStandby, concerns: "db-1", endedAt: 60_000 };
+  const stop = failover("sql", { cause: "quorum-lost", to: null, outcome: "offline" });
+  const start = failover("sql", { cause: "pair-start", from: null, startedAt: 49_000, endedAt: 51_000 });
+  const cause = "db-1 and the witness witness-1 were unreachable, so the pair had no quorum.";
+  const both = [outage("sql", 51_000), noQuorum, nodeDown];
+  expect(described(both, { failovers: [start, stop] })).toMatchObject({
+    title: "db-1 and the witness witness-1 failed. data/sql failed over to db-2 (50 s interruption).",
+    cause,
+    actions: "Moved data/sql from db-1 to db-2.",
+  });
+  expect(described(both, { failovers: [start, { ...stop, from: "db-2" }] })).toMatchObject({
+    title: `data/sql was down for 50 s: ${cause}`,
+    cause,
+  });
+  const failovers = [failover("sql")];
+  const periods = [period("sql", "down", [1_000, 4_000]), period("sql", "down", [30_000, 50_000])];
+  const troubles = [
+    outage("sql", 4_000),
+    { ...noStandby, concerns: "db-1" },
+    { ...noQuorum, beganAt: 30_000 },
+  ];
+  expect(described(troubles, { failovers, periods })).toMatchObject({
+    title: expect.stringMatching(
+      /^db-1 failed. .* \(3 s interruption\)\..* Later, data\/sql was down for 20 s/,
+    ),
+    cause: expect.stringContaining("witness-1"),
+  });
+});

@@ -5,6 +5,7 @@ import { duration, shortHash } from "../format/format.ts";
 import type { FailoverRecord } from "../mscs/index.ts";
 import type { Problem, ProblemCode } from "../problems/index.ts";
 import { mainProblem, rootCauseOf } from "./headline.ts";
+import { lostHosts, overlaps, quorumReason } from "./losses.ts";
 import {
   downtimesOf,
   failedPeriods,
@@ -15,7 +16,7 @@ import {
   isOutage,
   outagesOf,
 } from "./outages.ts";
-import type { Incident, IncidentSummary, Outage } from "./types.ts";
+import type { Incident, IncidentProblem, IncidentSummary, Outage } from "./types.ts";
 
 export interface SummaryFacts extends IncidentFacts {
   /** The incident's audit events, oldest first. */
@@ -103,26 +104,28 @@ function causes(
   // A recovery leads with its own cause.
   return outages
     .toSorted((a, b) => b.beganAt - a.beganAt)
-    .map((outage) => explained(outage) ?? outage.reason);
+    .map((outage) => quorumReason(incident, outage) ?? explained(outage) ?? outage.reason);
 }
 
 function actions(
   incident: Incident,
   failovers: readonly FailoverRecord[],
-  { events }: SummaryFacts,
+  { events, periods }: SummaryFacts,
 ): string[] {
   const routes = new Map<string, string[]>();
   for (const { group, from, to } of failovers) {
     const route = `${from === null ? "" : `from ${from} `}to ${to}`;
     routes.set(route, [...(routes.get(route) ?? []), groupServiceId(incident, group)]);
   }
-  const hostsWith = (code: ProblemCode): string[] => [
-    ...new Set(incident.troubles.flatMap((one) => (one.code === code && one.node ? [one.node] : []))),
+  // If clients failed all the while, the other hosts did not take them.
+  const wereServed = (problem: IncidentProblem): boolean =>
+    !incident.troubles.some((one) => one.service && overlaps(one, problem)) ||
+    (periods ?? []).some((one) => one.state === "degraded" && overlaps(one, problem));
+  const hostsOf = (problems: readonly IncidentProblem[]): string[] => [
+    ...new Set(problems.filter(wereServed).flatMap(({ node }) => node ?? [])),
   ];
-  // If clients failed as well, the other hosts did not take them.
-  const [lost, failing] = incident.troubles.some(({ service }) => service)
-    ? [[], []]
-    : [hostsWith("host-lost"), hostsWith("probe-fails")];
+  const lost = hostsOf(lostHosts(incident));
+  const failing = hostsOf(incident.troubles.filter(({ code }) => code === "probe-fails"));
   return [
     ...[...routes].map(
       ([route, groups]) => `Moved ${formatList([...new Set(groups)].sort(compareNames))} ${route}`,

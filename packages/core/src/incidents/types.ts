@@ -21,7 +21,7 @@ interface AffectedService {
 export type PlacedAlert = Alert & { place: IncidentPlace; service?: AffectedService };
 
 /** What a problem said from one moment on. */
-export interface Wording extends Pick<IncidentProblem, "severity" | "text" | "evidence"> {
+export interface Wording extends Pick<IncidentProblem, "code" | "severity" | "text" | "evidence"> {
   at: number;
   /** Set if the problem ended with these words, and returned later. */
   endedAt?: number;
@@ -36,6 +36,8 @@ export interface IncidentProblem {
   service?: AffectedService;
   /** Present if the problem is about one node. */
   node?: string;
+  /** The node that a problem of a whole pair is about. */
+  concerns?: string;
   /** The key of the problem that explains this one. */
   rootCause?: string;
   /** The worst severity so far. */

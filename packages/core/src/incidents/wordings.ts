@@ -2,8 +2,9 @@
 import { isSameJson } from "../fleet/index.ts";
 import { type IncidentProblem, type Wording, wordingsPerProblemMax } from "./types.ts";
 
-const wordingOf = ({ severity, text, evidence }: IncidentProblem, at: number): Wording => ({
+const wordingOf = ({ code, severity, text, evidence }: IncidentProblem, at: number): Wording => ({
   at,
+  ...(code && { code }),
   severity,
   text,
   evidence,

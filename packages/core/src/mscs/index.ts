@@ -83,6 +83,8 @@ export * from "./history/failover-limit.ts";
 export { type FailoverCause, type FailoverRecord, fromReported } from "./history/failovers.ts";
 export * from "./history/history.ts";
 export * from "./history/merge.ts";
+export * from "./history/owners.ts";
+export * from "./history/requester.ts";
 export * from "./live/cluster-view.ts";
 export * from "./live/epochs.ts";
 export { simulatedFailureReason } from "./live/failure-messages.ts";

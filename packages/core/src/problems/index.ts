@@ -4,6 +4,7 @@ export * from "../fixes/finding.ts";
 export * from "../fixes/fix.ts";
 export * from "../fixes/fix-action.ts";
 export * from "../fixes/with-actions.ts";
+export * from "./cards.ts";
 export * from "./create.ts";
 export * from "./host-failures.ts";
 export * from "./problem.ts";

@@ -72,8 +72,9 @@ export const say = defineMessages({
   offline: (group: SeenGroup) => explain("an admin took it offline", fixTo("start it", bringOnline(group))),
   "resources-offline": (group: SeenGroup, resources: string[]) =>
     explain(`an admin took ${formatList(resources)} offline`, fixTo("start it", bringOnline(group))),
-  "no-quorum": () => explain("neither node has quorum", quorumFix),
-  "quorum-unknown": () => explain("one node has no quorum, and the other is not reporting", quorumFix),
+  "no-quorum": (witness: string | null) => explain(`neither node has quorum${without(witness)}`, quorumFix),
+  "quorum-unknown": (silent: string, witness: string | null) =>
+    explain(`${silent} is not reporting, and the other node has no quorum${without(witness)}`, quorumFix),
   "awaits-fencing": (node: string) =>
     explain(`${node} failed, and must be fenced before the other node takes over`),
   "no-primary": ({ pair, seen }: SeenGroup, resource: ResourceView, needs: string) => {
@@ -104,8 +105,10 @@ export const say = defineMessages({
     explain(`no node can run it, because ${formatList(nodes.map(nodeText))}`, detailsFix(pair)),
   "awaits-primary": (pair: string, primary: MissingPrimary) =>
     explain(missingPrimaryText(primary), detailsFix(pair)),
-  moving: ({ detail }: FailoverRecord, isPlanned: boolean) =>
-    explain(`it is ${isPlanned ? "moving" : "failing over"} (${phrase(detail)})`),
+  moving: ({ detail }: FailoverRecord, isPlanned: boolean, to: string | null) =>
+    explain(
+      `it is ${isPlanned ? "moving" : "failing over"}${to === null ? "" : ` to ${to}`} (${phrase(detail)})`,
+    ),
   changing: ({ owner }: GroupView) =>
     explain(owner ? `it is starting or stopping on ${owner}` : "it is not running on either node"),
   interrupted: (detail: string) => explain(phrase(detail)),
@@ -114,6 +117,8 @@ export const say = defineMessages({
 const agentFix = "Check the nodes' power and network, then their agents: systemctl status bulkhead-agent.";
 const quorumFix = "Start the witness and the other node, or restore their network.";
 
+const without = (witness: string | null): string =>
+  witness === null ? "" : ` without the witness ${witness}`;
 const nodeText = (verdict: NodeVerdict): string => `${verdict.node} ${detailOf(verdict)}`;
 const runningOn = (seen: GroupView): string => `running on ${placeOf(seen)}`;
 const partlyRunning = ({ owner }: GroupView): string => `it is running on ${owner ?? "both nodes"}`;

@@ -2,6 +2,7 @@
 
 import { fullUnitName, outputText, serviceId } from "../fleet/index.ts";
 import { missingPrimary } from "../mscs/checks/takeover.ts";
+import { unreachedWitness } from "../mscs/commands/forced-quorum.ts";
 import { prerequisiteGroups } from "../mscs/commands/group-links.ts";
 import { hasReplicatedDatabase, waitsForFencing } from "../mscs/fencing/needs.ts";
 import type { FailoverCause, FailoverRecord } from "../mscs/history/failovers.ts";
@@ -48,7 +49,7 @@ export interface PairEvidence {
   waiting?: ReadonlySet<string>;
 }
 
-type Pair = Pick<MscsPolicy, "cluster" | "tokenMs" | "groups">;
+type Pair = Pick<MscsPolicy, "cluster" | "tokenMs" | "groups" | "witness">;
 
 const plannedCauses: readonly FailoverCause[] = [
   "move",
@@ -230,7 +231,7 @@ function withRestart({ policy, group, seen, evidence }: Facts, status: Status): 
 }
 
 function outageStatus(facts: Facts): Status {
-  const { pair, evidence, nodes, view, seen, missing, failed } = facts;
+  const { pair, nodes, view, seen, missing, failed } = facts;
   if (seen.failovers?.isHalted)
     return down("failover-limit", say("failover-limit", facts, seen.failovers.count));
   if (seen.isOrderedOffline) return off("stopped", say("offline", facts));
@@ -239,11 +240,7 @@ function outageStatus(facts: Facts): Status {
     return off("stopped", say("resources-offline", facts, stopped));
   const followers = followersOf(seen);
   if (followers.length > 0) return off("following", say("following", facts, followers));
-  // The node that is not reporting may have quorum with the witness.
-  if (!view.hasQuorum)
-    return evidence.nodes.every(({ isFresh }) => isFresh)
-      ? down("no-quorum", say("no-quorum"))
-      : unknown("no-report", say("quorum-unknown"));
+  if (!view.hasQuorum) return quorumStatus(facts);
   const unclean = view.nodes.find(({ state }) => state === "unclean");
   if (unclean && failed.length === 0 && waitsForFencing(facts.group))
     return down("node-lost", say("awaits-fencing", unclean.name));
@@ -257,6 +254,15 @@ function outageStatus(facts: Facts): Status {
   if (first && seen.state === "offline" && view.nodes.every(({ state }) => state === "paused"))
     return off("stopped", say("paused", pair, first.node));
   return dependencyStatus(facts) ?? transitionStatus(facts);
+}
+
+function quorumStatus({ policy, view, evidence }: Facts): Status {
+  const witness = unreachedWitness(policy, view);
+  const silent = evidence.nodes.find(({ isFresh }) => !isFresh);
+  // The node that is not reporting may have quorum with the witness.
+  return silent
+    ? unknown("no-report", say("quorum-unknown", silent.node, witness))
+    : down("no-quorum", say("no-quorum", witness));
 }
 
 /** Null unless a group that it needs is offline or failed for good. */
@@ -280,7 +286,20 @@ function transitionStatus({ pair, evidence, nodes, record, seen }: Facts): Statu
     return down("unassigned", say("no-node", pair, nodes));
   const primary = missingPrimary(seen);
   // A replica gets its score a moment after it starts, so this is an outage only if it lasts or follows a failure.
-  if (primary) return { ...down("transition", say("awaits-primary", pair, primary)), isPlanned };
-  const message = running ? say("moving", running, isPlanned) : say("changing", seen);
+  const isStranded = !isPlanned && nodes.some(({ health }) => health === "lost");
+  if (primary)
+    return {
+      ...down(isStranded ? "no-primary" : "transition", say("awaits-primary", pair, primary)),
+      isPlanned,
+    };
+  const message = running
+    ? say("moving", running, isPlanned, successorOf(running, nodes))
+    : say("changing", seen);
   return { ...down("transition", message), isPlanned };
+}
+
+/** Null unless the group's node is gone. After any other failure, the group may also restart in place. */
+function successorOf({ from }: FailoverRecord, nodes: readonly NodeVerdict[]): string | null {
+  const isGone = nodes.some(({ node, health }) => node === from && health === "lost");
+  return (isGone && nodes.find(({ node }) => node !== from)?.node) || null;
 }

@@ -25,6 +25,8 @@ export interface HostEvidence {
   isFresh: boolean;
   /** The age of that report; 0 if there is none. */
   ageMs: number;
+  /** The previous verdict found it lost. */
+  wasLost?: boolean;
 }
 
 /** Agents report and look for listeners once a second, so on average a change is half a second old. */

@@ -83,9 +83,10 @@ export function withPeerEvidence(
     return isBack ? { ...verdict, ...found("silent", "silent") } : verdict;
   }
   const peer = witnesses.find((witness) => entryAt(witness) === undefined);
-  if (!peer) return verdict;
+  // Its peers' silence, or their convergence, doesn't bring a lost host back.
+  if (!peer && !(host.wasLost && witnesses.length === 0)) return verdict;
   // A host that announces that it is leaving hands over its clients without a gap.
-  const hasLeft = peer.status?.history[0]?.cause === "member-left";
+  const hasLeft = peer?.status?.history[0]?.cause === "member-left";
   const lagMs = hasLeft ? 0 : Math.min(host.ageMs, periodMs * tolerance + missedReportMs);
   return { node: verdict.node, share: 0, ...found("lost", "unreachable", lagMs) };
 }

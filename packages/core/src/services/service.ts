@@ -182,6 +182,8 @@ export interface Service extends ServiceIdentity, ServiceStatus, ServiceDetails 
   setupStep?: string;
   /** The last time that the service was down and came back. Absent if this controller has not seen one. */
   lastOutage?: { startedAt: number; endedAt: number };
+  /** Present while it is unknown, if it was down before that. */
+  isUnrecovered?: true;
   /** The host that a port rule's `log` is from. */
   logNode?: string;
   /** The last backup of a database. Absent until a node has reported it. */

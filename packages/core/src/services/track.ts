@@ -4,6 +4,7 @@
  */
 import { defineMessages, render } from "../fleet/index.ts";
 import { detailOf, renderNode } from "./nodes.ts";
+import { withOngoingOutage } from "./ongoing-outage.ts";
 import type {
   NodeVerdict,
   Service,
@@ -65,9 +66,10 @@ interface Result {
   changes: ServiceChange[];
 }
 
-export function track(before: TrackedService | null, observation: Observation): Result {
+export function track(before: TrackedService | null, given: Observation): Result {
+  if (!before) return first(given);
+  const observation = { ...given, verdict: withOngoingOutage(before.service, given.verdict) };
   const { verdict, now } = observation;
-  if (!before) return first(observation);
   const holdMs = holdMsOf(before.service, verdict);
   const heldSince = holdMs > 0 ? (before.heldSince ?? now) : now;
   if (holdMs > 0 && now - heldSince < holdMs)
@@ -128,6 +130,8 @@ function enter(result: Result, observation: Observation, { status, startedAt }: 
   const hasRecovered = previous.state === "down" && !previous.isNew && servesAny(status);
   const lastOutage = hasRecovered ? { startedAt: previous.since, endedAt: at } : previous.lastOutage;
   if (lastOutage) service.lastOutage = lastOutage;
+  if (status.state === "unknown" && !previous.isNew && (previous.state === "down" || previous.isUnrecovered))
+    service.isUnrecovered = true;
   const isChange =
     !isSame ||
     previous.rootCause !== service.rootCause ||

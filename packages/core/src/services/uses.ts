@@ -51,14 +51,15 @@ const whileDegraded: Inherit = (own, used) =>
     ? { ...partlyDown("dependency", say("degraded", used)), isPlanned: used.isPlanned }
     : null;
 
-/** A service that nothing checks is not suspect. */
+/** A service that nothing checks is not suspect, unless it was last seen down. */
 const whileUnknown: Inherit = (own, used, now) => {
-  const { state, cause, since, isNew } = used;
+  const { state, cause, since, isNew, isUnrecovered } = used;
   // Hosts that start together pass their probes one after another, which must not count as having worked.
   const isStarting = state === "unknown" && own.state === "degraded" && now - since < detectionMs;
   if (isNew && (isStarting || (cause === "pending" && isServed(own))))
     return unknown("dependency", say("starting", used));
-  if (state !== "unknown" || !["no-report", "unconfirmed", "dependency"].includes(cause)) return null;
+  const isSuspect = isUnrecovered || ["no-report", "unconfirmed", "dependency"].includes(cause);
+  if (state !== "unknown" || !isSuspect) return null;
   if (isServed(own)) return unknown("dependency", say("unknown", used));
   return own.affectsClients && now - since < detectionMs
     ? { ...own, cause: "dependency", message: say("suspect", used) }

@@ -1,7 +1,7 @@
 /** Each agent's latest inventory, status and connection state. Kept in memory only: agents resend it when they reconnect. */
 import { covers, type Stamp } from "@bulkhead/core/evidence";
 import { currentAgentLevel } from "@bulkhead/core/fleet";
-import { isSameConfigurationEpoch, type PairCommand } from "@bulkhead/core/mscs";
+import { isSameConfigurationEpoch, type PairOperation } from "@bulkhead/core/mscs";
 import type { InventoryReport, StatusReport } from "@bulkhead/protocol";
 import type { Clock } from "@bulkhead/runtime";
 import type { ChangeFeed } from "../change-feed.ts";
@@ -44,7 +44,7 @@ export interface LiveNode {
   /** The node's response to its latest bundle, until a report has covered its stamp. */
   bundleReceipt: Receipt | null;
   /** The commands that were sent to the node, until its reports show them. Its peer may report their effect first. */
-  sentOrders: Set<PairCommand>;
+  sentOperations: Set<PairOperation>;
   clockSkew: ClockSkew;
   /** When the node began to report continuously that it is the converged default host (coordinator). */
   coordinatorSince: number | null;
@@ -144,11 +144,11 @@ export class LiveFleet {
   }
 
   /** Returns the function that takes it back. */
-  expectOrder(name: string, order: PairCommand): () => void {
+  expectOperation(name: string, operation: PairOperation): () => void {
     const node = this.#entry(name);
-    node.sentOrders.add(order);
+    node.sentOperations.add(operation);
     return () => {
-      node.sentOrders.delete(order);
+      node.sentOperations.delete(operation);
       node.changedAt = ++this.#changes;
     };
   }
@@ -229,7 +229,7 @@ export class LiveFleet {
       stamp: null,
       reports: 0,
       bundleReceipt: null,
-      sentOrders: new Set(),
+      sentOperations: new Set(),
       clockSkew: new ClockSkew(),
       coordinatorSince: null,
       configurationSince: 0,

@@ -1,8 +1,10 @@
 /** The failover history. Both nodes report their recent failovers, the database stores them, and each result is audited once. */
-import { type FailoverRecord, fromReported, type MscsStatus } from "@bulkhead/core/mscs";
+import { type FailoverRecord, fromReported, type MscsStatus, requestedCause } from "@bulkhead/core/mscs";
 import type { Db } from "@bulkhead/db";
 import { type Clock, createSerialQueue, type Logger } from "@bulkhead/runtime";
 import { AttemptLimit } from "../../base/attempt-limit.ts";
+import type { Base } from "../../base/feature.ts";
+import { byOurClock, pairOperations } from "../../base/reports/pair-operations.ts";
 import { joinFailovers } from "./join-failovers.ts";
 import { recordOnce } from "./record-once.ts";
 
@@ -12,7 +14,7 @@ const recentMax = 32;
 export const retentionMs = 400 * 24 * 3_600_000;
 const cleanupIntervalMs = 24 * 3_600_000;
 
-export interface FailoverHistoryOptions {
+export interface FailoverHistoryOptions extends Pick<Base, "fleetCache" | "live"> {
   db: Pick<Db, "mscs" | "change">;
   clock: Clock;
   log: Logger;
@@ -44,9 +46,10 @@ export class FailoverHistory {
   }
 
   /** Call this with every status report from a pair's node. */
-  seen(node: string, { cluster, failovers }: MscsStatus): void {
+  seen(node: string, status: MscsStatus): void {
+    const { cluster } = status;
     const known = this.#pairs.get(cluster) ?? [];
-    const joined = joinFailovers(known, failovers.map(fromReported));
+    const joined = joinFailovers(known, this.#withRequesters(node, status));
     this.#pairs.set(cluster, joined.slice(0, recentMax));
     for (const record of joined) this.#keep(node, cluster, record);
   }
@@ -54,6 +57,18 @@ export class FailoverHistory {
   /** Waits for pending writes. */
   async settled(): Promise<void> {
     await this.#mutex.idle();
+  }
+
+  #withRequesters(node: string, { failovers, view }: MscsStatus): FailoverRecord[] {
+    const { fleetCache, live } = this.#options;
+    const records = failovers.map(fromReported);
+    const policy = fleetCache.policyOf(node);
+    if (policy?.service !== "mscs") return records;
+    const pair = { policy: policy.mscs, view, operations: pairOperations(policy.mscs, live) };
+    return records.map((record) => ({
+      ...record,
+      ...requestedCause(byOurClock(record, live.get(node)), pair),
+    }));
   }
 
   #keep(node: string, pair: string, record: FailoverRecord): void {

@@ -1,13 +1,15 @@
 /** Alerts follow the clients: what an errors-only webhook receives from a real controller, and how on-call staff respond. */
+import { setTimeout as delay } from "node:timers/promises";
 import { duration } from "@bulkhead/core/format";
 import type { Incident } from "@bulkhead/core/incidents";
-import type { ClusterView, FailoverRecord, NodeView } from "@bulkhead/core/mscs";
+import type { ClusterView, FailoverRecord, NodeView, PairOperation } from "@bulkhead/core/mscs";
 import {
   sampleGroupView,
   samplePairStatus,
   sampleResourceView,
   sampleView,
 } from "@bulkhead/core/mscs/testing/sample";
+import { primary, replicatedGroup, staleReplica } from "@bulkhead/core/mscs/testing/sample-replicas";
 import { isAlert } from "@bulkhead/core/problems";
 import type { RuleView, WlbsStatus } from "@bulkhead/core/wlbs";
 import { afterAll, beforeAll, expect, it } from "vitest";
@@ -137,6 +139,63 @@ it("a planned move pages nobody", async () => {
   reportPair({ owner: "db-1", failovers: [failover(startedAt, { ...move, from: "db-2", to: "db-1" })] });
   await untilStates("up", "up");
   expect((await story.rig.query("incidents.list", {})).data).toEqual([]);
+});
+
+it("a slow replica opens no incident during a move, and the peer's record names the admin", async () => {
+  const startedAt = Date.now();
+  const order = {
+    verb: "move",
+    object: { kind: "group", name: "sql" },
+    to: "db-1",
+    mode: null,
+    deadlineS: null,
+  } as const;
+  const act = {
+    id: "slow",
+    order,
+    by: "Ada",
+    startedAt,
+    deadlineAt: startedAt + 120_000,
+    steps: [],
+    message: "",
+  };
+  const view = sampleView({ groups: [replicatedGroup(primary, staleReplica)] });
+  const guess = {
+    cause: "move",
+    detail: "It was moved with another tool",
+    from: "db-2",
+    to: "db-1",
+  } as const;
+  const report = (acts: PairOperation[]): void => {
+    story.agent("db-2").status = { service: "mscs", mscs: { ...samplePairStatus("db-2", view), acts } };
+    story.agent("db-2").report();
+  };
+  const incidents = async () => (await story.rig.query<Incident[]>("incidents.list", {})).data;
+  report([{ ...act, state: "running", endedAt: null }]);
+  await eventually(async () => expect((await story.snapshot()).mscs[0]?.acts).toHaveLength(1));
+  const failovers = [failover(startedAt, guess)];
+  story.agent("db-1").status = { service: "mscs", mscs: { ...samplePairStatus("db-1", view), failovers } };
+  await eventually(async () => expect(await alerts()).toEqual(["standby-not-ready"]));
+  expect((await story.snapshot()).mscs[0]?.failovers[0]?.detail).toBe(
+    "It was moved to db-1, requested by Ada",
+  );
+  await pass(30);
+  // Incidents are checked once a second.
+  await delay(1_500);
+  expect(await incidents()).toEqual([]);
+  report([{ ...act, state: "timeout", endedAt: Date.now() }]);
+  await eventually(async () => {
+    await pass(1);
+    expect(await incidents()).toMatchObject([{ troubles: [{ code: "standby-not-ready" }] }]);
+  });
+  reportPair({ owner: "db-1" });
+  await eventually(async () => {
+    const id = (await incidents())[0]?.id;
+    const { data } = await story.rig.query<Outputs["incidents"]["get"]>("incidents.get", { id });
+    expect(data.incident.troubles[0]?.endedAt).toEqual(expect.any(Number));
+  });
+  await pass(31);
+  await eventually(async () => expect((await incidents())[0]?.endedAt).toEqual(expect.any(Number)));
 });
 
 it("a service that is down pages at once, and the resolution begins with the summary", async () => {

@@ -6,10 +6,12 @@ import { Hook } from "../../base/hook.ts";
 import type { AgentUpdatesFeature } from "../agent-updates/feature.ts";
 import type { ClusterEventsFeature } from "../cluster-events/feature.ts";
 import type { DeploymentsFeature } from "../deployments/feature.ts";
+import type { JobsFeature } from "../jobs/feature.ts";
 import type { ServiceHistoryFeature } from "../service-history/feature.ts";
 import type { ServicesFeature } from "../services/feature.ts";
 import type { StatusFeature } from "../status/feature.ts";
 import { incidentAlerts, pastOutageAlerts } from "./alerts.ts";
+import { busyPairs } from "./busy-pairs.ts";
 import { IncidentWatch } from "./incident-watch.ts";
 import { Summaries } from "./summaries.ts";
 
@@ -27,11 +29,12 @@ interface Uses {
   deployments: DeploymentsFeature;
   agentUpdates: AgentUpdatesFeature;
   status: StatusFeature;
+  jobs: JobsFeature;
 }
 
 export async function startIncidents(
   base: Base,
-  { services, serviceHistory, clusterEvents, deployments, agentUpdates, status }: Uses,
+  { services, serviceHistory, clusterEvents, deployments, agentUpdates, status, jobs }: Uses,
 ): Promise<IncidentsFeature> {
   const onChange = new Hook<[]>();
   const snapshot = () => status.snapshots.now();
@@ -53,6 +56,7 @@ export async function startIncidents(
           { before, after: base.fleetCache.policyOf(node) },
         ]),
       ),
+    busyPairs: () => busyPairs(base, jobs.runner),
     onChange: () => onChange.emit(),
   });
   await base.failures.load("the open incidents", watch.open());

@@ -33,6 +33,7 @@ function start() {
     } as unknown as IncidentWatchOptions["db"],
     find: () => state.alerts,
     changes: () => state.changes,
+    busyPairs: () => [],
     isServed: () => true,
     describe: async (incident) => incident,
     onChange: () => {},

@@ -3,6 +3,7 @@ import type { AuditEvent } from "@bulkhead/core/audit";
 import {
   followIncidents,
   type Incident,
+  isSideEffectOfWork,
   mainProblem,
   type PlacedAlert,
   type Step,
@@ -22,7 +23,7 @@ import { retentionMs } from "../cluster-events/failover-history.ts";
 
 /** Nodes need time to reconnect after the controller starts. Until then, the state of the fleet is unknown. */
 const startupMs = 15_000;
-/** Nodes keep reporting the side effects of a deployment for a few seconds after it, such as rules that differ between hosts. */
+/** Nodes keep reporting the side effects of a deployment or a command for a few seconds after it, such as rules that differ between hosts. */
 const settlingMs = 10_000;
 /** How many changes are queued while the database is unavailable. */
 const queueMax = 1_000;
@@ -34,6 +35,8 @@ export interface IncidentWatchOptions {
   find(): readonly PlacedAlert[];
   /** The nodes that a deployment or an agent update is changing. Side effects of these changes open no incident. */
   changes(): ReadonlyMap<string, PolicyChange>;
+  /** The pairs on which planned work is within its time limit. Its side effects open no incident either. */
+  busyPairs(): readonly string[];
   /** Whether all clients of the service with this ID are known to be served. */
   isServed(service: string): boolean;
   /** Adds the title and the summary. */
@@ -57,6 +60,8 @@ export class IncidentWatch {
   readonly #startedMs: number;
   /** Policy changes by node, with the time when each was last seen in progress. */
   readonly #policyChanges = new Map<string, PolicyChange & { at: number }>();
+  /** When each pair was last seen busy. */
+  readonly #busyPairs = new Map<string, number>();
   /** The places in which a service failed while the controller was starting. */
   readonly #earlyPlaces = new Set<string>();
   #open: readonly Incident[] = [];
@@ -113,11 +118,13 @@ export class IncidentWatch {
 
   /** Call it once a second, and whenever a service goes down or comes back. `past` are outages that no snapshot has shown. */
   check(past: readonly PlacedAlert[] = []): void {
-    const { clock, find, isServed, changes: policyChanges } = this.#options;
+    const { clock, find, isServed, changes: policyChanges, busyPairs } = this.#options;
     const nowMs = clock.monotonicMs();
     for (const [node, change] of policyChanges()) this.#policyChanges.set(node, { ...change, at: nowMs });
     for (const [node, { at }] of this.#policyChanges)
       if (nowMs - at >= settlingMs) this.#policyChanges.delete(node);
+    for (const pair of busyPairs()) this.#busyPairs.set(pair, nowMs);
+    for (const [pair, at] of this.#busyPairs) if (nowMs - at >= settlingMs) this.#busyPairs.delete(pair);
     const found = [...find(), ...past];
     const isStarting = nowMs - this.#startedMs < startupMs;
     // The controller's own problems do not depend on nodes, and a service is only down on evidence. Both count from the first second.
@@ -132,6 +139,7 @@ export class IncidentWatch {
     const isExpected = (alert: PlacedAlert) =>
       (isStarting && alert.place.kind !== "controller") ||
       Math.max(0, at - alert.since) < delaysMs[problemCodes[alert.code].incident ?? "immediately"] ||
+      (this.#busyPairs.has(alert.place.name) && isSideEffectOfWork(alert)) ||
       isCausedByDeployment(asSideEffect(alert), this.#policyChanges);
     const alerts = found.filter(
       (alert) =>

@@ -1,9 +1,16 @@
 /** Collects what the nodes have reported, in the form that core judges. */
-import { type FailoverRecord, fromReported, type MscsPolicy, namesOf } from "@bulkhead/core/mscs";
+import {
+  type FailoverRecord,
+  fromReported,
+  type MscsPolicy,
+  namesOf,
+  requestedCause,
+} from "@bulkhead/core/mscs";
 import { type HostEvidence, type PairEvidence, withPeersRecord } from "@bulkhead/core/services";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
 import { hostReports } from "../../base/reports/host-reports.ts";
-import type { LiveFleet, LiveNode } from "../../base/reports/live-fleet.ts";
+import type { LiveFleet } from "../../base/reports/live-fleet.ts";
+import { byOurClock, pairOperations } from "../../base/reports/pair-operations.ts";
 import { mergedView, type NodeReport, nodeReports, withoutLost } from "../../base/reports/pair-reports.ts";
 
 /** In the order of the policy. `now`: epoch milliseconds. */
@@ -28,8 +35,9 @@ export function pairEvidence(policy: MscsPolicy, live: LiveFleet, now: number): 
     .filter(({ node, isFresh, isOnline }) => isFresh || (isOnline && isMember(node)))
     .flatMap(({ node, status }) => [
       ...(status?.acts ?? []).filter(({ endedAt }) => endedAt === null).map(({ order }) => order),
-      ...(live.get(node)?.sentOrders ?? []),
+      ...[...(live.get(node)?.sentOperations ?? [])].map(({ order }) => order),
     ]);
+  const operations = pairOperations(policy, live);
   return {
     view: best?.view ?? null,
     nodes: reports.map(({ node, isFresh, reportedAt, status }) => ({
@@ -38,7 +46,12 @@ export function pairEvidence(policy: MscsPolicy, live: LiveFleet, now: number): 
       isBlind: status !== null && status.view.engineBlind !== null,
       ageMs: now - (reportedAt ?? now),
     })),
-    failovers: best ? newestFailovers(reports, best.from, live) : [],
+    failovers: best
+      ? newestFailovers(reports, best.from, live).map((record) => ({
+          ...record,
+          ...requestedCause(record, { policy, view: best.view, operations }),
+        }))
+      : [],
     isOperationRunning: running.length > 0,
     restarting: running.flatMap((order) => (order.verb === "restart" ? namesOf(order).group : [])),
   };
@@ -54,15 +67,4 @@ function newestFailovers(reports: readonly NodeReport[], from: string, live: Liv
         .map((record) => byOurClock(fromReported(record), live.get(node))),
     );
   return own.map((record) => withPeersRecord(record, peers, from));
-}
-
-function byOurClock(record: FailoverRecord, reporter: LiveNode | null): FailoverRecord {
-  const aheadMs = reporter?.clockSkew.aheadMs() ?? 0;
-  const { startedAt, endedAt, steps } = record;
-  return {
-    ...record,
-    startedAt: startedAt - aheadMs,
-    endedAt: endedAt === null ? null : endedAt - aheadMs,
-    steps: steps.map((step) => ({ ...step, at: step.at - aheadMs })),
-  };
 }

@@ -265,7 +265,11 @@ describe("a group", () => {
       { ...db1("paused"), ...group("online", { owner: "db-2" }) },
     ],
     ["down", "ip failed", group("failed")],
-    ["down", "neither node has quorum", { hasQuorum: false, ...group("unknown") }],
+    [
+      "down",
+      "neither node has quorum without the witness witness-1",
+      { hasQuorum: false, ...group("unknown") },
+    ],
     ["off", "an admin took it offline", group("offline", { owner: null, isOrderedOffline: true })],
     ["unknown", "nothing checks it while the pair is in maintenance", { isMaintenance: true }],
     ["unknown", "Pacemaker is not responding", { engineBlind: "timeout" }],
@@ -468,4 +472,15 @@ describe("a pair that leaves maintenance", () => {
     const { startedAt = 0, endedAt = 0 } = resumed(9)?.lastOutage ?? {};
     expect(endedAt - startedAt).toBe(9_000);
   });
+});
+
+it("does not blame a lost host when the other one pauses", () => {
+  const { run, changes, service } = cluster();
+  run(5, {}, {});
+  run(20, alone, null);
+  const before = changes.length;
+  run(8, null, null);
+  expect(service()).toMatchObject({ state: "unknown", nodes: [{ health: "silent" }, { health: "lost" }] });
+  run(2, alone, null);
+  expect(changes.slice(before).map((change) => change.replace(/^\d+ /, ""))).toEqual(["unknown", "degraded"]);
 });

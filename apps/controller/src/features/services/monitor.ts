@@ -343,7 +343,11 @@ export class ServiceMonitor {
   #verdicts({ policy, services }: Place, now: number): Verdict[] {
     const { live } = this.#options;
     if ("rules" in policy) {
-      const hosts = hostEvidence(policy, live, now);
+      const lost = services.flatMap(({ own }) => own.nodes.filter(({ health }) => health === "lost"));
+      const hosts = hostEvidence(policy, live, now).map((host) => ({
+        ...host,
+        wasLost: lost.some(({ node }) => node === host.node),
+      }));
       const workers = (policy.workers ?? []).map((worker) => {
         const previous = services.find(
           ({ identity }) => identity.isWorker && identity.name === worker.name,

@@ -66,6 +66,22 @@ describe("a port rule that uses a group", () => {
     });
   });
 
+  it("stays down with it while Pacemaker checks the group after the return of quorum", () => {
+    const run = site();
+    const [, began] = run(5, { hasQuorum: false, ...group("unknown") });
+    expect(run(5, group("unknown")).map(({ state }) => state)).toEqual(["down", "down"]);
+    expect(run(2, group("pending")).map(({ isPlanned }) => isPlanned)).toEqual([false, false]);
+    const outages = run(1, group("online")).map(({ lastOutage }) => lastOutage?.startedAt);
+    expect(outages).toEqual([began?.since, began?.since]);
+  });
+
+  it("is not up if the group was down when its checks stopped", () => {
+    const run = site();
+    expect(run(2, { isMaintenance: true })[0]?.state).toBe("up");
+    run(5, group("failed"));
+    expect(run(5, { isMaintenance: true })[0]).toMatchObject({ state: "unknown", rootCause: "data/sql" });
+  });
+
   it("has a note, while the group has the only alert and names it", () => {
     const services = site()(5, group("failed"), { listener: "none" });
     expect(withServiceProblems([], services, 0)).toMatchObject([

@@ -12,6 +12,7 @@ import { isAloneOnPurpose, isStopped } from "./wlbs/lone-host.ts";
 const causedByAnyNode: readonly ProblemCode[] = [
   "not-protected",
   "standby-not-ready",
+  "replica-lagging",
   "protection-unverified",
   "network-down",
   "links-pending",

@@ -56,7 +56,7 @@ const say = defineMessages({
   }),
   "node-paused": (node: string) => `${node} is paused: it cannot take over groups until you resume it`,
   "node-down": (node: string, state: string) =>
-    `${node} is ${state === "unclean" ? "lost" : state}: no node can take over until it is back`,
+    `${node} is ${state === "unclean" ? "lost" : state}: until it is back, the other node has no standby`,
   unready: (standby: Standby, obstacle: TakeoverFinding["text"]) => {
     const { message, ...fix } = render(obstacle);
     return { message: noTakeover(standby, message), ...fix };

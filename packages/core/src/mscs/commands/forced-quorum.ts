@@ -1,5 +1,6 @@
 /** Forced quorum: `confirm-off` on a node without quorum lets that node run the groups alone. */
 import type { ClusterView } from "../live/view.ts";
+import type { MscsPolicy } from "../types.ts";
 import type { PairCommand } from "./command.ts";
 
 /** True if Pacemaker is responding, but the node sees neither its peer nor a vote from the witness. */
@@ -17,6 +18,11 @@ export function forcesQuorum(view: ClusterView, { verb }: Pick<PairCommand, "ver
  */
 export function isOutvoted({ witness }: ClusterView): boolean {
   return witness.votes === false && witness.isTls !== null;
+}
+
+/** For a view without quorum. Null if the pair has no witness, or if the witness votes for the other node. */
+export function unreachedWitness({ witness }: Pick<MscsPolicy, "witness">, view: ClusterView): string | null {
+  return isOutvoted(view) ? null : (witness?.node ?? null);
 }
 
 /** The warning that an admin sees before confirming. */

@@ -22,15 +22,18 @@ export interface CauseInput {
  * owner, anything else. A command that was over moves a running group only if nothing else did.
  */
 export function causeOf(evidence: Evidence, input: CauseInput): Cause {
-  const command = commandCause(evidence, input);
+  const command = evidence.act && commandCause(evidence.act, input);
   const event = stopCause(evidence, input) ?? restartCause(evidence, input) ?? ownerCause(evidence, input);
   const found = evidence.act?.isLate && input.from !== null ? (event ?? command) : (command ?? event);
   return found ?? fallbackCause(evidence, input);
 }
 
-function commandCause({ act }: Evidence, input: CauseInput): Cause | null {
-  const cause = act === null ? undefined : pairCommandSpec(act.verb).cause;
-  if (act === null || cause === undefined) return null;
+export function commandCause(
+  act: Pick<NonNullable<Evidence["act"]>, "verb" | "by" | "via">,
+  input: CauseInput,
+): Cause | null {
+  const { cause } = pairCommandSpec(act.verb);
+  if (cause === undefined) return null;
   const text = act.via === undefined ? commandText(act.verb, input) : `It followed group ${act.via}`;
   return { cause, detail: `${text}, requested by ${act.by}`, by: act.by };
 }

@@ -49,7 +49,7 @@ export const pairTexts = {
         ? `Start ${peer}, or restore its network.`
         : `Start the witness ${witness} and ${peer}, or restore their network. One of them is enough for quorum.`;
     return {
-      message: `${node} has no quorum, so no group can run there.`,
+      message: `${node} has no quorum, so no group can run there${witness === null ? "" : `: it reaches neither ${peer} nor the witness ${witness}`}.`,
       ...(mayForce
         ? fixWith`${fix} If that is impossible, verify on site that ${peer} is powered off, and only then ${confirmOff(cluster, peer)}.`
         : { fix }),

@@ -190,7 +190,7 @@ async function begin(options: MscsServiceOptions, actor: Actor, begun: CheckedCo
     ...(hasPools && { handover: "true" }),
   };
   const timeoutMs = pairTimeLimits(policy.tokenMs)[isAwaited ? "commandEnd" : "commandBegin"];
-  const forgetOrder = live.expectOrder(counts, order);
+  const forget = live.expectOperation(counts, act);
   const sending = Promise.all(
     all.map(async (node) => {
       const verb = "mscs.order" as const;
@@ -203,7 +203,7 @@ async function begin(options: MscsServiceOptions, actor: Actor, begun: CheckedCo
   const answered = operationFromResult(act, result, clock.nowMs());
   acts.ended({ pair: policy.cluster, node: counts, act: answered }, receipt);
   const hasBegun = ["running", "done"].includes(answered.state);
-  const shown = (hasBegun ? confirmations.confirm(receipt) : Promise.resolve()).then(forgetOrder);
+  const shown = (hasBegun ? confirmations.confirm(receipt) : Promise.resolve()).then(forget);
   if (result.refusal) return { refusals: [result.refusal] };
   // The caller's next look must find a running operation in the reports.
   if (answered.state !== "running") await reviews.settle(answered, receipt);

@@ -1,7 +1,7 @@
-/** Describes a pair that has lost a node: what happened to its groups, and that no node is left to take over. */
+/** Describes a pair that has lost a node: what is happening to its groups, and once they run, that no node is left to take over. */
 import { formatList } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
-import type { ClusterView, FailoverRecord } from "@bulkhead/core/mscs";
+import { type ClusterView, type FailoverCause, type FailoverRecord, withItsStop } from "@bulkhead/core/mscs";
 import type { Service } from "@bulkhead/core/services";
 
 interface Facts {
@@ -11,24 +11,48 @@ interface Facts {
   services: readonly Service[];
 }
 
+const lossCauses: readonly FailoverCause[] = ["node-lost", "node-fenced", "quorum-lost"];
+
 /** For example "db-1 failed. data/sql and data/queue now run on db-2 (3 s interruption). No node can take over until db-1 is back." */
 export function nodeDownText(node: string, { view, failovers, services }: Facts): string {
   const survivor = view.nodes.find(({ name }) => name !== node)?.name;
+  const lastOf = ({ name }: Service): FailoverRecord | undefined => {
+    const last = failovers.find(({ group }) => group === name);
+    return last && withItsStop(last, failovers);
+  };
+  const starting = services.filter(
+    ({ state, cause, isPlanned }) => state === "down" && cause === "transition" && !isPlanned,
+  );
+  const failingOver = starting.filter((service) => {
+    const last = lastOf(service);
+    return (last?.outcome === "online" ? last.to : last?.from) !== survivor;
+  });
+  if (failingOver.length > 0)
+    return `${sentence(failingOver, "is", "are")} failing over to ${survivor}, because ${node} failed.`;
+  const isUnclean = view.nodes.some(({ name, state }) => name === node && state === "unclean");
+  const missing = `${node} is ${isUnclean ? "lost" : "down"}.`;
+  if (starting.length > 0) return `${sentence(starting, "is", "are")} starting on ${survivor}. ${missing}`;
+
   const running = services.filter(({ state }) => state === "up" || state === "degraded");
   const moved = running.flatMap((service) => {
-    const last = failovers.find(({ group }) => group === service.name);
-    const isTakeover = last?.from === node && (last.cause === "node-lost" || last.cause === "node-fenced");
+    const last = lastOf(service);
     const outage = service.lastOutage;
     // An older takeover is not news: the node has been back since.
-    const isCurrent = isTakeover && outage !== undefined && outage.endedAt >= service.since;
-    return isCurrent ? [{ id: service.id, outageMs: outage.endedAt - outage.startedAt }] : [];
+    const isCurrent = outage !== undefined && outage.endedAt >= service.since;
+    return isCurrent && last?.from === node && lossCauses.includes(last.cause)
+      ? [{ id: service.id, outageMs: outage.endedAt - outage.startedAt }]
+      : [];
   });
-  const last = `No node can take over until ${node} is back.`;
-  const subject = (list: readonly { id: string }[], adverb: string): string =>
-    `${formatList(list.map(({ id }) => id))} ${adverb} ${list.length === 1 ? "runs" : "run"} on ${survivor}`;
+  // While a service is interrupted, a reader would take this for the reason.
+  const isInterrupted = services.some(({ state }) => state === "down" || state === "unknown");
+  const risk = isInterrupted ? "" : ` No node can take over until ${node} is back.`;
   if (moved.length > 0) {
     const longest = duration(Math.max(...moved.map(({ outageMs }) => outageMs)));
-    return `${node} failed. ${subject(moved, "now")} (${longest} interruption). ${last}`;
+    return `${node} failed. ${sentence(moved, "now runs", "now run")} on ${survivor} (${longest} interruption).${risk}`;
   }
-  return `${node} is down. ${running.length > 0 ? `${subject(running, "still")}. ` : ""}${last}`;
+  return `${missing}${running.length > 0 ? ` ${sentence(running, "still runs", "still run")} on ${survivor}.` : ""}${risk}`;
+}
+
+function sentence(services: readonly { id: string }[], singular: string, plural: string): string {
+  return `${formatList(services.map(({ id }) => id))} ${services.length === 1 ? singular : plural}`;
 }

@@ -141,7 +141,7 @@ describe("why", () => {
     const order = [
       "data/sql is down: ip failed (monitor timed out).",
       "db-2 is lost: it must be fenced",
-      "no node can take over",
+      "db-2 is lost.",
       "db-1 is paused",
     ].map((text) => why.indexOf(text));
     expect(order).not.toContain(-1);
@@ -309,6 +309,11 @@ it("a clean failover is one warning that says where the groups run, and how long
   clock.turn(2_000);
   reportFromSurvivor({ nodes: nodes("unclean"), groups: [groupWith("unknown", { owner: null })] });
   expect(look().problems[0]).toMatchObject({ code: "service-down", severity: "error" });
+  reportFromSurvivor({ nodes: nodes("down"), groups: [groupWith("offline", { owner: null })] });
+  expect(look().problems.map(({ message }) => message)).toEqual([
+    expect.stringMatching(/^data\/sql is down: it is failing over to db-2/),
+    "data/sql is failing over to db-2, because db-1 failed.",
+  ]);
   clock.turn(1_000);
   reportFromSurvivor({ nodes: nodes("down"), groups: [sampleGroupView({ owner: "db-2" })] });
   expect(look().problems.map(({ severity, message }) => `${severity}: ${message}`)).toEqual([

@@ -15,6 +15,7 @@ import {
   postgresProblems,
   renderFinding,
   roleOfNodes,
+  unreachedWitness,
 } from "@bulkhead/core/mscs";
 import {
   createProblem,
@@ -105,10 +106,10 @@ function quorumProblems({ policy, live }: PairFacts, { view, from }: ReportedVie
   const isAccepted = live.get(peer)?.online !== true && !isOutvoted(view);
   // A replica also needs proof that it has every commit, which quorum doesn't give it.
   const mayForce = isAccepted && !policy.groups.some(hasReplicatedDatabase);
-  const witness = isOutvoted(view) ? null : (policy.witness?.node ?? null);
+  const witness = unreachedWitness(policy, view);
   const args = { cluster: policy.cluster, node: from, peer, witness, mayForce };
   if (view.isQuorumForced === true) return [{ code: "quorum-forced", args }];
-  return view.hasQuorum ? [] : [{ code: "no-quorum", args }];
+  return view.hasQuorum ? [] : [{ code: "no-quorum", args, ...(witness !== null && { concerns: witness }) }];
 }
 
 function viewProblems({ policy }: PairFacts, view: ClusterView): Draft[] {
@@ -190,9 +191,10 @@ function protectionProblems(gap: PairFinding, facts: PairFacts, best: ReportedVi
   const { view, status } = best;
   const isDown = view.nodes.some(({ name, state }) => name === missing && state === "down");
   const isUnclean = view.nodes.some(({ name, state }) => name === missing && state === "unclean");
-  const message = isDown
-    ? nodeDownText(missing, { view, failovers: status.failovers, services })
-    : withPeriod(text);
+  const message =
+    isDown || isUnclean
+      ? nodeDownText(missing, { view, failovers: status.failovers, services })
+      : withPeriod(text);
   // Lost redundancy is a warning. If clients are affected, the service has its own error.
   return [
     {

@@ -1,5 +1,6 @@
 /** The problems that get a card: errors and warnings, worst first, and then the notes that a button can resolve. */
-import { byRootCause, type Problem, type ProblemTree, worstFirst } from "@bulkhead/core/problems";
+import { type Problem, worstFirst } from "./problem.ts";
+import { byRootCause, type ProblemTree } from "./root-causes.ts";
 
 function isUndoable({ repair, isPlanned }: Problem): boolean {
   return !isPlanned && repair !== undefined && repair.actions.some(({ kind }) => kind !== "show");

@@ -1,0 +1,26 @@
+/** An outage ends on evidence that clients are served. A verdict that is still due is no such evidence. */
+import { defineMessages, render } from "../fleet/index.ts";
+import { isServed, type Service, type ServiceCause, type Verdict } from "./service.ts";
+import { down, explain } from "./status.ts";
+
+const say = defineMessages({
+  undecided: ({ message }: Verdict) => {
+    const own = render(message);
+    return explain(`nothing shows yet that it is back (${own.reason})`, own);
+  },
+  unconfirmed: () => explain("no outside check has shown yet that it is back"),
+});
+
+/** The nodes' own checks may have missed these outages, so they cannot end them either. */
+const seenFromOutside: readonly ServiceCause[] = ["no-report", "outside-check"];
+
+export function withOngoingOutage(current: Service, verdict: Verdict): Verdict {
+  if (current.state !== "down" || current.isNew || current.rootCause !== undefined) return verdict;
+  const { state, cause, outside } = verdict;
+  const isChecking = outside?.state === "pending" || outside?.state === "failing";
+  const isUndecided = state === "unknown" && (cause === "pending" || (cause === "no-report" && isChecking));
+  const isUnconfirmed = isServed(verdict) && isChecking && seenFromOutside.includes(current.cause);
+  if (!isUndecided && !isUnconfirmed) return verdict;
+  const message = isUndecided ? say("undecided", verdict) : say("unconfirmed");
+  return { ...verdict, ...down(current.cause, message), isPlanned: current.isPlanned };
+}
