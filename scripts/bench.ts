@@ -69,6 +69,7 @@ const usageTruth = `Usage: npm run bench:truth -- [options]
   --seed N          repeat the run that printed this seed (default random)
   --list            list the scenarios, one per line
   --only LIST       scenarios to run, comma separated (default all)
+  --pairs HOW       one (default), or replicated for scenarios that need no shared disk
   --json FILE       where to write the results (default .bulkhead/bench/truth.json in the checkout)
   --help            show this help
 
@@ -217,9 +218,10 @@ async function benchTruth(rest: string[]): Promise<number> {
     seed: { type: "string", default: String(randomInt(1, 1_000_000)) },
     list: { type: "boolean", default: false },
     only: { type: "string" },
+    pairs: { type: "string", default: "one" },
     json: { type: "string", default: path.join(root, ".bulkhead/bench/truth.json") },
   } as const;
-  const { count, seed, list, only, json } = parseArgumentsOrHelp(options, usageTruth, rest);
+  const { count, seed, list, only, pairs, json } = parseArgumentsOrHelp(options, usageTruth, rest);
   requireNumbers({ seed, ...(count === undefined ? {} : { count }) });
   const benchProgram = "e2e/src/truth/main.ts";
   const selection = only === undefined ? [] : ["--only", only];
@@ -231,7 +233,7 @@ async function benchTruth(rest: string[]): Promise<number> {
   return runOnTemporarySystem({
     program: benchProgram,
     args,
-    startArguments: ["--pairs", "one", "--router"],
+    startArguments: ["--pairs", pairs, "--router"],
   });
 }
 

@@ -1,4 +1,7 @@
-/** For ten faults on fake agents, the first screen names the root cause once, with its action, and the other pages agree. */
+/** For faults on fake agents, the first screen names the root cause once, with its action, and the other pages agree. */
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { expect, type Page, test } from "@playwright/test";
 import { mutate, query } from "../src/system.ts";
 import { reportFault } from "./fake-fleet.ts";
@@ -43,6 +46,11 @@ const faults: Record<string, Expected> = {
   "failed-over": {
     cause: /db-1 is down/,
     service: ["data/sql", "Degraded"],
+    machine: ["db-1", "Unreachable"],
+  },
+  "failing-over": {
+    cause: /data\/sql is failing over to db-2, because db-1 failed/,
+    service: ["data/sql", "Down"],
     machine: ["db-1", "Unreachable"],
   },
   "not-fenced": {
@@ -149,6 +157,67 @@ test("a dialog names the service by its ID, and lists each warning once", async 
   await expect(dialog().getByText("Clients of web/http are affected too")).toHaveCount(1);
   await expect(dialog()).not.toContainText(/(?<!data\/)(sql|queue)/);
   await page.keyboard.press("Escape");
+});
+
+test("a silenced machine is still shown as serving", async () => {
+  const machine = page.locator('[data-machine="web-2"] [data-role]');
+  await mutate("work.begin", { name: "web-2", reason: "New switch", forMs: 600_000 });
+  await expect(machine).toHaveText("Serving, silenced");
+  await follow("Machines");
+  await expect(machine).toHaveText("Serving, silenced");
+  await mutate("work.end", { name: "web-2" });
+  await expect(machine).toHaveText("Serving");
+});
+
+test("a contact point is untested, then failing with the reason, and ready once a test arrives", async () => {
+  test.slow();
+  let status = 503;
+  const server = createServer((_, response) => response.writeHead(status).end()).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const settings = { to: `http://127.0.0.1:${(server.address() as AddressInfo).port}/` };
+  // The open incidents of earlier tests would be sent to it at once.
+  await expect
+    .poll(
+      async () =>
+        (await query<{ endedAt: number | null }[]>("incidents.list", {})).every(({ endedAt }) => endedAt),
+      { timeout: 50_000 },
+    )
+    .toBe(true);
+  await mutate("alerts.setContact", { name: "night", kind: "webhook", settings });
+  await page.goto("/settings?page=contacts");
+  const row = nodeRow(page, "night");
+  await expect(row.locator("[data-role]")).toHaveText("Untested");
+  await row.getByRole("button", { name: "Send test" }).click();
+  await expect(page.getByText("The test message to night was not delivered")).toBeVisible();
+  await page.reload();
+  await expect(row).toContainText(/Failing.*it answered 503/);
+  status = 200;
+  await row.getByRole("button", { name: "Send test" }).click();
+  await expect(row.locator("[data-role]")).toHaveText("Ready");
+  await mutate("alerts.removeContact", { name: "night" });
+  server.close();
+});
+
+test("a deployment that was rolled back says what happened to each host", async () => {
+  const { yaml } = await query<{ yaml: string }>("intent.current");
+  const plan = await mutate<{ id: string; hash: string }>("plans.create", {
+    yaml: yaml.replace("/healthz", "/nope"),
+  });
+  const { id } = await mutate<{ id: string }>("deployments.start", {
+    planId: plan.id,
+    hash: plan.hash,
+    confirm: true,
+  });
+  await page.goto(`/changes?id=${id}`);
+  const nodes = page.locator("section", { has: page.getByRole("heading", { name: "Nodes" }) });
+  await expect(nodes.getByRole("listitem")).toHaveText(
+    [/web-1Rolled back/, /web-2Not changed/, /web-3Not changed/],
+    { timeout: 50_000 },
+  );
+  await expect(nodes).toContainText("1 rolled back, 2 not changed");
+  await expect
+    .poll(() => query("deployments.get", { id }), { timeout: 50_000 })
+    .toMatchObject({ state: "failed" });
 });
 
 test.describe("with PgBouncer, and without units", () => {

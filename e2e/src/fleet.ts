@@ -33,6 +33,9 @@ export interface ServiceSnapshot {
   name: string;
   state: string;
   reason: string | null;
+  affectsClients?: boolean;
+  isPlanned?: boolean;
+  rootCause?: string;
 }
 
 export interface Snapshot {

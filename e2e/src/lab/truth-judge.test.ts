@@ -53,6 +53,26 @@ describe("the judge of bench:truth", () => {
       problems: [{ key: "sql", message: at < from ? "db-1 failed" : message }],
     }));
   const story = { samples: shownFrom(9000, "down", "disk full") };
+  const withCard = (message: string) =>
+    times.map((at) => ({
+      at,
+      services: [
+        {
+          id: "data/sql",
+          name: "sql",
+          state: isDuring(at) ? "down" : "up",
+          affectsClients: isDuring(at),
+          reason: null,
+        },
+      ],
+      failingNodes: [],
+      card: isDuring(at) ? { code: "not-protected", message } : null,
+    }));
+  const recovering = {
+    ...double,
+    stored: [{ from: 2000, to: 20_000 }],
+    samples: shownFrom(9000, "down", ""),
+  };
   const page = { at: 3000, contact: "all", type: "incident.begin", title: "down" };
 
   it.each<[string, Round, string[]]>([
@@ -64,11 +84,34 @@ describe("the judge of bench:truth", () => {
       ["green"],
     ],
     ["exit code 0 during an outage", { status: { ...output, from: 8000, to: 9000 } }, ["green"]],
-    ["a double fault shown as unknown", { ...double, shown: "unknown" }, ["double"]],
-    ["a double fault shown as down", { ...double, samples: shownFrom(9000, "down", "") }, []],
+    ["a double fault shown as unknown", { ...recovering, samples: shownFrom(0, "unknown", "") }, ["double"]],
+    ["a double fault shown as down", recovering, []],
+    [
+      "a double fault shown as up during its recovery",
+      {
+        ...recovering,
+        healedAt: 17_100,
+        samples: [...recovering.samples.slice(0, 172), ...shownFrom(0, "up", "").slice(172)],
+      },
+      ["recovery"],
+    ],
+    ["an outage that the history splits", { ...recovering, stored: [outage] }, ["recovery"]],
+    [
+      "an outage that the timeline resolves early",
+      { ...recovering, resolutions: [{ name: "sql", at: 12_000 }] },
+      ["recovery"],
+    ],
+    [
+      "a cause without the witness",
+      { ...recovering, culprits: ["db-1", "witness-1"], cause: "db-1 was lost." },
+      ["recovery"],
+    ],
+    ["a card that names the failover", { samples: withCard("data/sql is failing over to db-1.") }, []],
+    ["a card that omits the outage", { samples: withCard("db-2 is down.") }, ["card"]],
+    ["a card that denies the failover", { samples: withCard("data/sql: No node can take over.") }, ["card"]],
     [
       "a double fault shown as down too late",
-      { ...double, samples: shownFrom(18_000, "down", "") },
+      { ...recovering, samples: shownFrom(18_000, "down", "") },
       ["double"],
     ],
     [

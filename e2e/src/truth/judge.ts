@@ -1,4 +1,5 @@
 /** Compares what the client experienced in a round with what Bulkhead reported (docs/internals/benchmarks.md). Pure. */
+import { judgeCards, judgeRecovery } from "./judge-story.ts";
 import type { Attempt, Period } from "./observers.ts";
 import type { Recording } from "./round.ts";
 import { isPlanned } from "./scenarios.ts";
@@ -7,6 +8,8 @@ export const measures = {
   green: { title: "Outages over 5 s that Bulkhead showed as up", goal: "0" },
   outside: { title: "Outages between client and server, shown as up for over 15 s", goal: "0" },
   double: { title: "Double faults over 15 s that were not shown as down", goal: "0" },
+  recovery: { title: "Recoveries from double faults that were reported wrongly", goal: "0" },
+  card: { title: "First cards that misled about an outage", goal: "0" },
   timeline: { title: "Timeline entries that differ from what was shown at their time", goal: "0" },
   alarms: { title: "Alerts from a dead, slow or firewalled observer, or a scan", goal: "0" },
   downtime: { title: "Reported downtime against the client's", goal: "within 2 s or 20 %" },
@@ -29,6 +32,8 @@ export interface Verdict {
   undecidedMs?: number[];
   /** The timeline entries that could be compared with a sample. */
   comparedEntries?: number;
+  /** The different first cards that were shown. */
+  cards?: number;
   downtimes: { service: string; clientMs: number; reportedMs: number }[];
   /** Null unless the round is a harmful deployment. */
   harm: { ms: number; nodes: string[]; isRolledBack: boolean } | null;
@@ -185,7 +190,7 @@ function judgeNoise({ services, samples, notifications, error }: Recording): Ver
   return { ...noVerdict, misses };
 }
 
-/** Only the time before the healing counts. */
+/** Only the time before the healing counts here. `judgeRecovery` has the rest. */
 function judgeDouble(recording: Recording): Verdict {
   const { from, healedAt: to = recording.to, samples } = recording;
   const undecidedMs = recording.services.flatMap(({ name, attempts }) =>
@@ -234,7 +239,19 @@ function judgeTimeline({ entries = [], samples }: Recording): Pick<Verdict, "com
 
 export function judge(recording: Recording): Verdict {
   const [verdict, timeline] = [judgeStates(recording), judgeTimeline(recording)];
-  return { ...verdict, ...timeline, misses: [...verdict.misses, ...timeline.misses] };
+  const clients = recording.services.map(({ name, attempts }) => ({
+    name,
+    silences: silencesOf(attempts, recording, gapMs),
+  }));
+  const { cards, errors } = judgeCards(recording, clients);
+  const recovery = recording.kind === "double" ? judgeRecovery(recording, clients) : [];
+  const misses: Verdict["misses"] = [
+    ...verdict.misses,
+    ...timeline.misses,
+    ...errors.map((text) => ({ measure: "card" as const, text })),
+    ...recovery.map((text) => ({ measure: "recovery" as const, text })),
+  ];
+  return { ...verdict, ...timeline, cards, misses };
 }
 
 function judgeStates(recording: Recording): Verdict {

@@ -73,6 +73,8 @@ function resultTexts(verdicts: Verdict[]): Record<keyof typeof measures, string>
   const undecided = verdicts.flatMap(({ undecidedMs = [] }) => undecidedMs);
   return {
     double: `${missed("double")} of ${undecided.length}; down after at most ${seconds(Math.max(0, ...undecided))}`,
+    recovery: `${sum(({ misses }) => Number(misses.some(({ measure }) => measure === "recovery")))} of ${sum(({ undecidedMs }) => Number(undecidedMs !== undefined))}`,
+    card: `${missed("card")} of ${sum(({ cards = 0 }) => cards)}`,
     timeline: `${missed("timeline")} of ${sum(({ comparedEntries = 0 }) => comparedEntries)}`,
     outside: `${missed("outside")} of ${hidden.length}; at most ${seconds(Math.max(0, ...hidden))}`,
     alarms: `${missed("alarms")}`,

@@ -4,6 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { setTimeout as delay } from "node:timers/promises";
+import { type Problem, rootCauses } from "@bulkhead/core/problems";
 import { type ServiceSnapshot, snapshot } from "../fleet.ts";
 import { inNode, mutate, query, runScriptOn, until } from "../system.ts";
 
@@ -46,6 +47,8 @@ export interface Sample {
   /** Front hosts on which a probe fails, and nodes of the pair on which a resource has failed. */
   failingNodes: string[];
   problems?: { key: string; message: string }[];
+  /** The first card of the overview. */
+  card?: { code: string; message: string } | null;
 }
 
 async function takeSample(): Promise<Sample> {
@@ -58,8 +61,10 @@ async function takeSample(): Promise<Sample> {
     .flatMap(({ view }) => view?.groups ?? [])
     .flatMap(({ resources }) => resources)
     .flatMap(({ state, owner }) => (state === "failed" && owner !== null ? [owner] : []));
+  const [first] = rootCauses((problems as unknown as Problem[]).filter(({ isPlanned }) => !isPlanned));
   return {
     at: Date.now(),
+    card: first ? { code: first.root.code, message: first.root.message } : null,
     services,
     failingNodes: [...hosts, ...owners],
     problems: problems.map(({ key, message }) => ({ key, message })),
@@ -99,7 +104,7 @@ export async function storedOutages(service: ServiceSnapshot, period: Period): P
   return periods.filter(({ state }) => state === "down" || state === "off");
 }
 
-export interface TimelineEntry {
+interface TimelineEntry {
   at: number;
   key: string;
   text: string;
@@ -107,17 +112,51 @@ export interface TimelineEntry {
 
 interface StoredProblem extends Omit<TimelineEntry, "at"> {
   beganAt: number;
-  wordings?: Omit<TimelineEntry, "key">[];
+  endedAt: number | null;
+  service?: { id: string; isPartial?: true };
+  wordings?: (Omit<TimelineEntry, "key"> & { endedAt?: number })[];
 }
 
-export async function timelineEntries({ from, to }: Period): Promise<TimelineEntry[]> {
-  const incidents = await query<{ troubles: StoredProblem[] }[]>("incidents.list", {});
-  return incidents
-    .flatMap(({ troubles }) => troubles)
-    .flatMap(({ key, beganAt, text, wordings = [{ at: beganAt, text }] }) =>
-      wordings.map(({ at, text }) => ({ key, at, text })),
-    )
-    .filter(({ at }) => at >= from && at < to);
+interface Incident {
+  id: string;
+  endedAt: number | null;
+  troubles: StoredProblem[];
+  summary?: { cause: string };
+}
+
+export interface IncidentRecord {
+  /** The entries of the incidents' timelines that fall into the round. */
+  entries: TimelineEntry[];
+  /** When a timeline said that an outage of a service was over. */
+  resolutions: { name: string; at: number }[];
+  /** The causes in the summaries of those incidents. */
+  cause: string;
+}
+
+export async function incidentRecord({ from, to }: Period): Promise<IncidentRecord> {
+  const isInRound = ({ at }: { at: number }): boolean => at >= from && at < to;
+  const incidents = (await query<Incident[]>("incidents.list", {})).filter(
+    ({ endedAt }) => (endedAt ?? to) >= from,
+  );
+  const troubles = incidents.flatMap((incident) => incident.troubles);
+  const details = await Promise.all(
+    incidents.map(({ id }) => query<{ incident: Incident }>("incidents.get", { id })),
+  );
+  return {
+    entries: troubles
+      .flatMap(({ key, beganAt, text, wordings }) =>
+        (wordings ?? [{ at: beganAt, text }]).map(({ at, text }) => ({ key, at, text })),
+      )
+      .filter(isInRound),
+    resolutions: troubles
+      .flatMap(({ service, endedAt, wordings = [] }) =>
+        [...wordings.map((one) => one.endedAt), endedAt].flatMap((at) =>
+          service && !service.isPartial && at ? { name: service.id.replace(/.*\//, ""), at } : [],
+        ),
+      )
+      .filter(isInRound),
+    cause: details.map(({ incident }) => incident.summary?.cause).join(" "),
+  };
 }
 
 export interface Notification {

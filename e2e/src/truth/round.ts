@@ -17,18 +17,18 @@ import { bulkhead, type ProcessResult, query, tiers, until } from "../system.ts"
 import {
   type Attempt,
   type Contacts,
+  type IncidentRecord,
+  incidentRecord,
   type Notification,
   type Period,
   type Sample,
   startClient,
   startSampling,
   storedOutages,
-  type TimelineEntry,
-  timelineEntries,
 } from "./observers.ts";
 import type { Scenario, Steps } from "./scenarios.ts";
 
-export interface Recording extends Period {
+export interface Recording extends Period, Partial<IncidentRecord> {
   name: string;
   kind: Scenario["kind"];
   /** The machine's one-minute load average. */
@@ -42,8 +42,8 @@ export interface Recording extends Period {
   deployment: (ProcessResult & { isRestored: boolean }) | null;
   /** When a double fault began to be healed. */
   healedAt?: number;
-  /** The entries of the incidents' timelines that fall into the round. */
-  entries?: TimelineEntry[];
+  /** The machines that the incident's cause must name. */
+  culprits?: string[];
   /** Why the scenario did not finish, or the lab did not recover. */
   error: string | null;
 }
@@ -75,7 +75,7 @@ export async function waitUntilUp(names: string[]): Promise<void> {
   });
 }
 
-type StepResults = Pick<Recording, "name" | "status" | "deployment" | "healedAt">;
+type StepResults = Pick<Recording, "name" | "status" | "deployment" | "healedAt" | "culprits">;
 
 function stepsFor(results: StepResults, random: Random, file: string): Steps {
   return {
@@ -87,6 +87,9 @@ function stepsFor(results: StepResults, random: Random, file: string): Steps {
       await delay(random.between(5500, 6500));
       const from = Date.now();
       results.status = { ...(await bulkhead("status")), from, to: Date.now() };
+    },
+    blame(...nodes) {
+      results.culprits = nodes;
     },
     beginHealing() {
       results.healedAt = Date.now();
@@ -139,7 +142,7 @@ export async function runRound(scenario: Scenario, random: Random, contacts: Con
       stored: await storedOutages(service, { from, to }),
     });
   }
-  const entries = await timelineEntries({ from, to });
+  const incidents = await incidentRecord({ from, to });
   if ((await currentFile()) !== file) await applyEdited(() => file);
   await scenario.cleanUp?.();
   if (error !== null) await restoreLab();
@@ -153,7 +156,7 @@ export async function runRound(scenario: Scenario, random: Random, contacts: Con
     load,
     services,
     samples,
-    entries,
+    ...incidents,
     notifications,
     error,
   };

@@ -11,7 +11,9 @@ export interface Steps {
   note(detail: string): void;
   /** Keeps a fault in place for more than five seconds, and runs `bulkhead status` during it. */
   hold(): Promise<void>;
-  /** Ends the time that counts for a double fault. */
+  /** Names the machines that the incident must give as its cause. */
+  blame(...nodes: string[]): void;
+  /** Marks where the recovery from a double fault begins. */
   beginHealing(): void;
   /** Runs a `bulkhead` command that must succeed. */
   command(...args: string[]): Promise<void>;

@@ -119,7 +119,7 @@ const allowed: Record<string, readonly string[]> = {
     "pacemaker",
     "types:core",
   ],
-  e2e: ["testkit", "core/fleet", "core/doctor/coverage"],
+  e2e: ["testkit", "core/fleet", "core/doctor/coverage", "core/problems"],
   scripts: ["spec", "tidy/source"],
 };
 

@@ -13,7 +13,8 @@ interface Fault {
   poweredOff?: string;
   fullDisk?: string;
   pair?: Partial<ClusterView>;
-  /** Whether the nodes also report a convergence and a failover, which fill the History tabs. */
+  failover?: FailoverRecord;
+  /** Whether the hosts also report a convergence, which fills the History tab. */
   hasHistory?: boolean;
 }
 
@@ -22,7 +23,7 @@ const hosts = ["web-1", "web-2", "web-3"];
 function group(
   name: "sql" | "queue",
   owner: string | null,
-  state: "online" | "unknown" = "online",
+  state: "online" | "pending" | "unknown" = "online",
 ): GroupView {
   const resources = ["disk", "ip", name === "sql" ? "db" : "broker"].map((resource) =>
     sampleResourceView({ name: resource, owner, state }),
@@ -59,7 +60,7 @@ const failover: FailoverRecord = {
 
 const faults: Record<string, Fault> = {
   "all-servers-stopped": { refusing: hosts },
-  "with-history": { refusing: hosts, hasHistory: true },
+  "with-history": { refusing: hosts, hasHistory: true, failover },
   "one-server-stopped": { refusing: ["web-2"] },
   "default-server-stopped": { refusing: ["web-1"] },
   "host-lost": { poweredOff: "web-3" },
@@ -67,6 +68,20 @@ const faults: Record<string, Fault> = {
   "failed-over": {
     poweredOff: "db-1",
     pair: { nodes: withFirstNode("down"), groups: [group("sql", "db-2"), queue] },
+  },
+  "failing-over": {
+    poweredOff: "db-1",
+    pair: { nodes: withFirstNode("down"), groups: [group("sql", "db-2", "pending"), queue] },
+    failover: {
+      ...failover,
+      id: "sql-2",
+      detail: "db-1 was lost",
+      from: "db-1",
+      to: null,
+      outcome: "running",
+      endedAt: null,
+      steps: [],
+    },
   },
   "not-fenced": {
     poweredOff: "db-1",
@@ -123,6 +138,19 @@ function hostStatus(node: string, fault: Fault): StatusReport {
   });
 }
 
+/** Makes a host fail its probe for as long as it runs a policy with the probe path /nope. */
+export function failOnWrongProbe(agent: FakeAgent): void {
+  const send = agent.send.bind(agent);
+  let wasWrong = false;
+  agent.send = (frame) => {
+    send(frame);
+    if (frame.type !== "bundleResult") return;
+    const isWrong = JSON.stringify(agent.bundles.at(-1)?.policy).includes('"/nope"');
+    if (isWrong !== wasWrong) agent.status = hostStatus(agent.name, { refusing: isWrong ? hosts : [] });
+    wasWrong = isWrong;
+  };
+}
+
 /** Replaces the previous fault. Any other name, such as "none", makes the fleet healthy. */
 export async function reportFault(agents: readonly FakeAgent[], name: string): Promise<void> {
   const fault = faults[name] ?? {};
@@ -131,7 +159,7 @@ export async function reportFault(agents: readonly FakeAgent[], name: string): P
     if (hosts.includes(agent.name)) agent.status = hostStatus(agent.name, fault);
     if (agent.name.startsWith("db-"))
       agent.status = mscsStatus(agent.name, { dc: "db-2", groups: [sql, queue], ...fault.pair });
-    if (fault.hasHistory && agent.status?.service === "mscs") agent.status.mscs.failovers = [failover];
+    if (fault.failover && agent.status?.service === "mscs") agent.status.mscs.failovers = [fault.failover];
     agent.machine.lowDisks =
       agent.name === fault.fullDisk ? [{ path: "/", lacks: "space", usedPercent: 100, isFull: true }] : [];
     if (agent.isWelcome) agent.reportInventory();

@@ -11,7 +11,7 @@ import type { MachineReport } from "@bulkhead/core/doctor";
 import type { Prediction } from "@bulkhead/core/mscs";
 import type { Visit } from "@bulkhead/core/proposal";
 import { FakeAgent } from "./fake-agent.ts";
-import { reportFault } from "./fake-faults.ts";
+import { failOnWrongProbe, reportFault } from "./fake-faults.ts";
 import { addressOf, nodeNames } from "./fleet-file.ts";
 import { giveJournal } from "./journal.ts";
 import { must } from "./rig.ts";
@@ -95,6 +95,7 @@ async function enroll(name: string): Promise<FakeAgent> {
       data: { ...results[verb], ...(url && { visit: visitOf(url, address) }) },
     };
   };
+  failOnWrongProbe(agent);
   giveJournal(agent, { "bulkhead-agent.service": ["Connected to the controller"] });
   await agent.enrol((await post<{ token: string }>("nodes.createToken", { name, ttlMinutes: 5 })).token);
   agent.connect();
