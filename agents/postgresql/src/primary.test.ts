@@ -122,6 +122,8 @@ describe.skipIf(!canRunPostgres)("a primary", () => {
   it.each([
     [{ work_mem: "lots" }, /^error: .*invalid value for parameter "work_mem": "lots"/],
     [{ work_men: "1MB" }, /^error: .*unrecognized configuration parameter "work_men"\. /],
+    [{ work_men: "1MB", shared_buffers: "many" }, /^error: .*"shared_buffers": "many".*"work_men"/],
+    [{ work_mem: "lots", shared_preload_libraries: "absent" }, /^error: .*"lots".*access file "absent"/],
     [{ shared_preload_libraries: "absent" }, /^error: .*could not access file "absent"/],
     [{ session_preload_libraries: "absent" }, /^error: .*could not access file "absent"/],
     [

@@ -66,6 +66,16 @@ postgres() {
     "--hba_file=$scratch/hba.conf" "--ident_file=$scratch/data/pg_ident.conf" "--external_pid_file=$scratch/pid" -k "$scratch"
 }
 setting() { (postgres -C "$1" --lc_messages=C --log_line_prefix=) 2>/dev/null; }
+# An unknown name would hide every wrong value, and both would hide what fails later in the start.
+: >wrong
+setting work_mem >/dev/null || {
+  while IFS= read -r line; do
+    printf '%s\\n' "$line" >one.conf
+    said=$("$programs/postgres" -C work_mem -D data "--config_file=$scratch/one.conf" --lc_messages=C --log_line_prefix= 2>&1 </dev/null) &&
+      cat one.conf || printf '%s\\n' "$said" >>wrong
+  done <declared.conf >valid.conf
+  mv valid.conf declared.conf
+}
 start() {
   [ "$major" -ge 15 ] || set -- "$@" --stats_temp_directory=pg_stat_tmp
   tls=$(setting ssl) kinds='cert key ca crl dh_params' key=made
@@ -93,10 +103,11 @@ until grep -qs '^ready' data/postmaster.pid; do
   [ -e "/proc/$server/cwd" ] || {
     wait "$server"; status=$? server=
     [ "$status" != 124 ] || { echo "the start took too long" >&2; exit 1; }
-    tail -n 40 log >&2; exit ${rejectedExit}
+    { cat wrong; tail -n 40 log; } >&2; exit ${rejectedExit}
   }
   sleep 0.05
 done
+[ ! -s wrong ] || { cat wrong >&2; exit ${rejectedExit}; }
 [ -e untried-tls ] && echo off || echo on
 env "$@" -h "$scratch" </dev/null || exit ${rejectedExit}`;
 
@@ -148,5 +159,5 @@ function causeIn(log: string): string {
     .map((line) =>
       line.replaceAll(/ in file "\/tmp\/bulkhead-check[^"]*"( line \d+)?/g, "").replace(/\.$/, ""),
     );
-  return [...new Set(lines)].slice(0, 6).join("; ").slice(0, 1500) || "it exits without a message";
+  return [...new Set(lines)].slice(0, 20).join("; ").slice(0, 3000) || "it exits without a message";
 }
