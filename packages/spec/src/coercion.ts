@@ -32,8 +32,13 @@ function coerceValue(document: Document, issue: Issue, leftOut: OmittedFields): 
       resourceTypes.map(({ type }) => type),
     );
   if (issue.code === "invalid_value") return coerceCase(node, issue.values);
-  // A field that takes a number or a keyword, as in `retryAfterS: "3600"`.
-  if (issue.code === "invalid_union") return coerceNumber(node);
+  // A field that takes several forms, as in `retryAfterS: "3600"` or `pgbouncer: "true"`.
+  if (issue.code === "invalid_union") {
+    const takesFlag = issue.errors
+      .flat()
+      .some((one) => one.code === "invalid_type" && one.expected === "boolean");
+    return coerceNumber(node) || (takesFlag && coerceCase(node, [true, false]));
+  }
   if (issue.code !== "invalid_type") return false;
   switch (issue.expected) {
     case "string":

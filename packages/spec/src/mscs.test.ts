@@ -28,7 +28,7 @@ function pairOf(text: string) {
 }
 const messages = (text: string) => {
   const result = parseFleet(text);
-  return result.ok ? [] : result.problems.map(({ message, cure }) => `${message}. ${cure}`);
+  return result.problems.map(({ message, cure }) => `${message}. ${cure}`);
 };
 
 /** Matches a single error with this text in its message or its fix. */
@@ -164,7 +164,7 @@ describe("a resource", () => {
 
   it("reports the limit and a fix for a number that is out of range", () => {
     const result = parseFleet(withResource("type: timeService, restart: { threshold: 1001 }"));
-    expect(result.ok ? [] : result.problems).toMatchObject([
+    expect(result.problems).toMatchObject([
       { path: "mscs.data.groups.g.resources.r.restart.threshold", cure: "Write at most 1000." },
     ]);
   });

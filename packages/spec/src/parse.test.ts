@@ -28,7 +28,7 @@ mscs:
 
 function problemsOf(text: string) {
   const result = parseFleet(text);
-  return result.ok ? [] : result.problems;
+  return result.problems;
 }
 
 describe("parseFleet", () => {

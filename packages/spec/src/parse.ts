@@ -18,7 +18,8 @@ import { type Issue, innermostIssues } from "./unions.ts";
 
 /** `warnings` covers input that leaves no trace in the intent. It is absent if there are none. */
 export type ParseResult =
-  { ok: true; intent: Intent; warnings?: Refusal[] } | { ok: false; problems: PublishedProblem[] };
+  | { ok: true; intent: Intent; problems: []; warnings?: Refusal[] }
+  | { ok: false; problems: PublishedProblem[] };
 
 /** Coercing one value can expose errors below it: in a section, then its cluster, a field, and its value. */
 const roundsMax = 8;
@@ -41,7 +42,12 @@ export function parseFleet(text: string, deployed: readonly string[] = []): Pars
     ...emptyFieldWarnings(leftOut),
     ...[...outdated, ...explain({ issues }, context)].map(truncateProblem).map(outdatedWarning),
   ];
-  return { ok: true, intent: readFields(fleetFields, data), ...(warnings.length > 0 ? { warnings } : {}) };
+  return {
+    ok: true,
+    intent: readFields(fleetFields, data),
+    problems: [],
+    ...(warnings.length > 0 ? { warnings } : {}),
+  };
 }
 
 /** Coerces the values in `document`. If there are issues, `data` is the file as it is written. */

@@ -56,7 +56,7 @@ test.each([
   ["", "remove sources to allow all clients"],
 ])("sources: %s is refused", (value, advice) => {
   const result = parseFleet(fleet(`sources: ${value}`));
-  const problems = result.ok ? [] : result.problems.map(({ message, cure }) => `${message}. ${cure}`);
+  const problems = result.problems.map(({ message, cure }) => `${message}. ${cure}`);
   expect(problems).toEqual([expect.stringContaining(advice)]);
 });
 

@@ -56,6 +56,13 @@ describe("unambiguous input is accepted:", () => {
     );
   });
 
+  it.each([true, false])("a quoted %s in a field that also takes settings", (flag) => {
+    const rule = "ports: 80";
+    expect(intentOf(changed(rule, `${rule}, pgbouncer: "${flag}"`))).toEqual(
+      intentOf(changed(rule, `${rule}, pgbouncer: ${flag}`)),
+    );
+  });
+
   it.each([
     ["[10.77.0.100/24]", "10.77.0.100/24"],
     ["id: 1", 'id: "1"'],
@@ -147,7 +154,7 @@ const rows = refused.map((row) => ({ row, title: JSON.stringify(row[1]) }));
 
 it.each(rows)("$title is rejected with a readable message", ({ row: [from, to, line, message, cure] }) => {
   const result = parseFleet(changed(from, to));
-  expect(result.ok ? [] : result.problems).toEqual([
+  expect(result.problems).toEqual([
     expect.objectContaining({
       line,
       message: expect.stringMatching(message),
@@ -188,7 +195,7 @@ it.each([
   [`version: 1\n#${" ".repeat(1_000_000)}`, "the file is larger than 1 MB"],
 ])("a file that is too large or is not a fleet file gets a single error (%#)", (text, message) => {
   const result = parseFleet(text);
-  expect(result.ok ? [] : result.problems).toEqual([
+  expect(result.problems).toEqual([
     expect.objectContaining({
       message: typeof message === "string" ? message : expect.stringMatching(message),
     }),

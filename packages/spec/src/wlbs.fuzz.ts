@@ -85,7 +85,7 @@ it("parses its own output", async () => {
       const intent = { wlbs: { web }, mscs: {} };
       const text = formatFleet(intent);
       const result = parseFleet(text);
-      expect(result, text).toEqual({ ok: true, intent: structuredClone(intent) });
+      expect(result, text).toEqual({ ok: true, intent: structuredClone(intent), problems: [] });
     }),
     { numRuns: process.env["BULKHEAD_LONG"] === "1" ? 2000 : 200 },
   );

@@ -244,7 +244,7 @@ const rows = mistakes.map((mistake) => ({ mistake, title: `${mistake[1]} is a mi
 it.each(rows)("$title", ({ mistake: [from, to, field, message, cure] }) => {
   const text = full.replace(from, to);
   const result = parseFleet(text);
-  const [problem] = result.ok ? [] : result.problems;
+  const [problem] = result.problems;
   expect(problem?.path).toBe(`wlbs.web.${field}`);
   expect(`${problem?.message}; ${problem?.cure}`).toMatch(message);
   expect(problem?.cure).toMatch(cure);
@@ -255,7 +255,7 @@ it.each(rows)("$title", ({ mistake: [from, to, field, message, cure] }) => {
 
 it("rejects a probe without a port if its rule starts at port 0", () => {
   const result = parseFleet(full.replace("ports: 443", "ports: 0-443"));
-  const [problem] = result.ok ? [] : result.problems;
+  const [problem] = result.problems;
   expect(problem).toMatchObject({ line: 22, path: "wlbs.web.rules.https.probe" });
   const overTls = full
     .replace("ports: 80,", "ports: 0-80,")
@@ -289,7 +289,7 @@ it.each([
   ["hooks: [{ command: /bin/notify, user: root root }]", "the name of a user"],
 ])("a rule with %s is refused", (fields, hint) => {
   const result = parseFleet(full.replace("mode: disabled", fields));
-  expect(result.ok ? [] : result.problems.map(({ message, cure }) => `${message} ${cure}`)).toEqual([
+  expect(result.problems.map(({ message, cure }) => `${message} ${cure}`)).toEqual([
     expect.stringContaining(hint),
   ]);
 });

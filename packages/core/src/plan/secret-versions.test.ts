@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { render } from "../fleet/index.ts";
 import { maskLiterals, secretReference, secretsUsedBy, withoutLiteralsOf } from "../secrets/index.ts";
+import { checkSecrets } from "./checks/secret-checks.ts";
 import {
   deployedPlan,
   edited,
@@ -39,6 +41,17 @@ describe("a new value of a secret", () => {
       id === "ipmi@1" ? "keeps the deployed one" : "changes the value",
     );
   });
+});
+
+it("names a probe's send, which has no position, when its secret is not set", () => {
+  const intent = sampleIntent();
+  const [rule] = Object.values(intent.wlbs).flatMap(({ rules }) => Object.values(rules));
+  Object.assign(rule ?? {}, {
+    probe: { tcp: { send: `AUTH ${secretReference("redis")}`, expect: "+OK" } },
+  });
+  expect(checkSecrets(intent, inventoryWith({})).map((one) => render(one).message)).toEqual([
+    expect.stringMatching(/^Field send of the probe of rule /),
+  ]);
 });
 
 describe("a masked value", () => {

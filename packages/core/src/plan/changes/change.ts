@@ -61,6 +61,12 @@ export const change = defineMessages({
     `gets new settings for the backups of ${cluster}/${group}`,
   "repository-removed": ({ cluster, group }: Repository) =>
     `no longer backs up ${cluster}/${group}; the stored backups are kept`,
+  "backups-begin": (settings: string, isManaged: boolean) =>
+    isManaged ? `gets ${settings}` : `its last backup is checked with ${settings}`,
+  "backups-end": (wasManaged: boolean) =>
+    wasManaged
+      ? "is no longer backed up; the stored backups are kept"
+      : "its backups are no longer checked with the declared tool",
   "pgbackrest-added": () => `installs pgBackRest, which listens on TCP port ${backupPort}`,
   setting: (name: string, from: string | undefined, to: string | undefined) =>
     `${name} ${settingText(from, to)}${restartTexts[restartNeed(name)]}`,

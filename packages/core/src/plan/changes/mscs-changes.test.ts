@@ -14,6 +14,24 @@ describe("mscsChanges", () => {
     expect(changed({})).toEqual([]);
   });
 
+  it("says that backups begin or end", () => {
+    const backup = {
+      stanza: null,
+      command: null,
+      args: null,
+      machine: "witness-1",
+      encryptionKey: "key",
+      user: "postgres",
+      maxAgeHours: 30,
+    };
+    expect(ofGroup({ backup })).toContainEqual(
+      expect.stringMatching(/^data.sql: gets backups by witness-1 in /),
+    );
+    expect(changed({}, { groups: [sampleGroup({ backup })] })).toContain(
+      "data/sql: is no longer backed up; the stored backups are kept",
+    );
+  });
+
   it("describes changes to the pair", () => {
     const [first, second] = samplePair().nodes;
     expect(

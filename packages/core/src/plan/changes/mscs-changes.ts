@@ -1,6 +1,7 @@
 /** Finds what a plan changes on a pair. */
 import {
   type Field,
+  fieldChanges,
   getOwn,
   isSameJson,
   onlyFields,
@@ -87,12 +88,24 @@ function groupChanges(before: MscsGroup, after: MscsGroup): Change[] {
   const names = (group: MscsGroup) => group.resources.map(({ name }) => name);
   const isSameSet = isSameJson(names(before).sort(), names(after).sort());
   return [
-    ...changedFields(groupFields, before, after),
+    ...changedFields(policyFields(groupFields, "backup"), before, after),
+    ...backupChanges(before, after),
     ...withFormer(before.resources, after.resources, "name").flatMap(([old, resource]) =>
       old ? resourceChanges(old, resource) : change("resource-added", resource),
     ),
     ...missingFrom(after.resources, before.resources, "name").map((one) => change("resource-removed", one)),
     ...(isSameSet ? changed("start order", names(before), names(after)) : []),
+  ];
+}
+
+function backupChanges(before: MscsGroup, after: MscsGroup): Change[] {
+  const [values] = fieldChanges(onlyFields(groupFields, "backup"), { before, after });
+  if (!values) return [];
+  if (!after.backup) return [change("backups-end", Boolean(before.backup?.machine))];
+  return [
+    before.backup
+      ? change("value", values)
+      : change("backups-begin", values.to, Boolean(after.backup.machine)),
   ];
 }
 

@@ -61,7 +61,8 @@ interface Value extends Pick<StringLocation, "kind" | "key"> {
 }
 
 function fieldText({ site, kind, key }: Value): string {
-  if (kind === "argument") return `Argument ${Number(key) + 1} of ${render(site.title)}`;
+  // What a probe sends is treated as an argument, but has a name instead of a position.
+  if (kind === "argument" && key !== "send") return `Argument ${Number(key) + 1} of ${render(site.title)}`;
   if (site.isApplication && kind === "parameter") return `Variable ${key} of ${render(site.title)}`;
   return `${kind === "parameter" ? "Parameter" : "Field"} ${key} of ${render(site.title)}`;
 }

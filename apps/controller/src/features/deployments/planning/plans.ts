@@ -68,7 +68,7 @@ export async function createPlan(planner: Planner, actor: Actor, order: PlanOrde
   const deployed = deployedFiles(fleetCache, earlier);
   const { yaml, refusals } = await effectiveFile(fleetCache, order, deployed);
   const parsed = await readFleet(yaml, deployed);
-  const problems = parsed.ok ? [] : parsed.problems;
+  const { problems } = parsed;
   const lost = parsed.ok
     ? await findRevertedChanges(planner, { yaml, wanted: parsed.intent, base: order.base ?? null })
     : null;

@@ -15,5 +15,5 @@ it("stops a task that needs too much memory, and runs the next one in a new thre
   const large = thread.run("parseFleet", `a: [${"[a],".repeat(240_000)}]`);
   const next = thread.run("parseFleet", "version: 1");
   await expect(large).rejects.toThrow("needs more than 48 MB of memory");
-  expect(await next).toEqual({ ok: true, intent: { wlbs: {}, mscs: {} } });
+  expect(await next).toEqual({ ok: true, intent: { wlbs: {}, mscs: {} }, problems: [] });
 }, 60_000);
