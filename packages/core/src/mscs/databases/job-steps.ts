@@ -113,7 +113,7 @@ export function judgeOnline({ database, live, elapsedMs }: DatabaseStepState): D
   return verdict.state === "blocked" && elapsedMs < firstChecksMs ? starting(database) : verdict;
 }
 
-export function judgeFollowing({ database, live }: DatabaseStepState): DatabaseStepVerdict {
+export function judgeFollowing({ database, live, elapsedMs }: DatabaseStepState): DatabaseStepVerdict {
   if (!live) return notReporting(database);
   if (live.group.isOrderedOffline) return { ...starting(database), command: "online" };
   const thatAre = (state: InstanceView["following"]): string[] =>
@@ -122,12 +122,18 @@ export function judgeFollowing({ database, live }: DatabaseStepState): DatabaseS
     return { state: "done", message: say("following", database.id) };
   const copying = thatAre("copying");
   if (copying.length > 0) return { state: "busy", message: say("copying", copying, "source") };
-  return needAmong(live.instances) ?? starting(database);
+  // A node that doesn't follow yet is looking for the data that the job has set aside, and advises how to get that back.
+  const hasOwnFault = ({ following, startError }: InstanceView): boolean =>
+    following !== undefined || startError !== undefined;
+  return (
+    needAmong(live.instances.filter((one) => hasOwnFault(one) || elapsedMs >= failoverMs)) ??
+    starting(database)
+  );
 }
 
 /** `protectionOf` is called only once the replica can take over, because it needs the fleet's snapshot. */
 export function judgeProtected(
-  { database, live }: DatabaseStepState,
+  { database, live, elapsedMs }: DatabaseStepState,
   protectionOf: () =>
     | { isProtected: boolean; isUnknown?: boolean | undefined; why: readonly string[] }
     | null
@@ -141,11 +147,15 @@ export function judgeProtected(
   if (role === "replica" && replication === "copying")
     return { state: "busy", message: say("copying", [node], "primary") };
   if (role === "replica" && replication === "catching-up") return { ...waiting, state: "busy" };
-  if (!canBePromoted) return needAmong([replica]) ?? waiting;
+  // Until its next check, the replica reports what it has seen before there was a primary.
+  const isCurrent = elapsedMs >= firstChecksMs;
+  if (!canBePromoted) return (isCurrent && needAmong([replica])) || waiting;
   const protection = protectionOf();
   if (protection?.isProtected) return { state: "done", message: say("protected", node) };
   const [why] = protection?.why ?? [];
-  return why === undefined || protection?.isUnknown ? waiting : { state: "blocked", message: verbatim(why) };
+  return why === undefined || protection?.isUnknown || !isCurrent
+    ? waiting
+    : { state: "blocked", message: verbatim(why) };
 }
 
 export const awaitPromotion = (node: string): DatabaseStepVerdict => ({
@@ -159,7 +169,9 @@ export function judgePromotion(
   { node, isAsked }: { node: string; isAsked: boolean },
 ): DatabaseStepVerdict | null {
   if (!live) return notReporting(database);
-  if (ownDataNode(live) !== undefined) return judgeServing(database, live);
+  // Until the chosen node is promoted, its peer only knows that there is no primary, and advises to force one.
+  const instances = live.instances.filter((one) => one.node === node);
+  if (ownDataNode(live) !== undefined) return judgeServing(database, { ...live, instances });
   if (isAsked) return awaitPromotion(node);
   const isFollowing = followersOf(live.group).some((one) => one.node === node);
   return isFollowing ? null : { state: "blocked", message: say("not-following", node) };
