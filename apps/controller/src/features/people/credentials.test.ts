@@ -100,6 +100,8 @@ it("ties them to the API token that issued them, but lets a script rotate its to
   for (const { expiresAt } of await oneTime()) expect(expiresAt).toBeLessThanOrEqual(Date.now() + 86_400_000);
   const next = await tokenOf(script);
   await next.script.mutate("tokens.revoke", { id });
+  const created = (await story.auditOf("token.create")).find(({ detail }) => detail["id"] === id);
+  expect((await story.auditOf("token.revoke"))[0]).toMatchObject({ object: created?.object, detail: { id } });
   expect(await tryAll()).toEqual(allRefused);
   expect((await next.script.query("session.me")).status).toBe(200);
 });

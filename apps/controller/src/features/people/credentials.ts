@@ -147,10 +147,17 @@ export async function revokeApiToken(
   { id, at }: { id: string; at: number },
 ): Promise<boolean> {
   await tx.people.locked();
+  const token = (await tx.apiTokens.list()).find((each) => each.id === id);
   const isRevoked = await tx.apiTokens.revoke(id);
-  const object = { kind: "api-token", name: id };
+  const object = { kind: "api-token", name: token?.name ?? id };
   tx.audit.append(
-    eventBy(actor, { at, action: "token.revoke", object, outcome: isRevoked ? "done" : "failed" }),
+    eventBy(actor, {
+      at,
+      action: "token.revoke",
+      object,
+      outcome: isRevoked ? "done" : "failed",
+      detail: { id },
+    }),
   );
   await revokeOrphans(tx, at);
   return isRevoked;

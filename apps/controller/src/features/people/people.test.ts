@@ -66,6 +66,9 @@ describe("an invitation", () => {
       {},
       { email: "bob@example.org", role: "viewer", invitedUntil: null },
     ]);
+    const joined = (await story.auditOf("people.join")).find(({ outcome }) => outcome === "done");
+    const bob = await story.store((tx) => tx.people.find("bob@example.org"));
+    expect(joined?.actor).toEqual({ kind: "user", id: bob?.id, name: bob?.name });
     const again = await story.rig.mutate("people.invite", { email: "bob@example.org", role: "admin" });
     expect(again.refusals[0]?.rule).toBe("B-known-person");
   });

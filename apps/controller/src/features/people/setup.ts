@@ -1,9 +1,10 @@
 /** One-time links for the initial setup, invitations and password resets. Their tokens are stored hashed. */
-import type { ApiContext } from "@bulkhead/api";
+import { randomUUID } from "node:crypto";
+import type { Actor, ApiContext } from "@bulkhead/api";
 import { createRefusal, type Refusal } from "@bulkhead/core/fleet";
 import { type Db, sha256, type Tx } from "@bulkhead/db";
 import type { Clock } from "@bulkhead/runtime";
-import { systemEvent } from "../../base/audit-events.ts";
+import { controllerActor, eventBy, systemEvent } from "../../base/audit-events.ts";
 import { randomToken } from "../../base/secret-files.ts";
 import type { Auth } from "./auth/auth.ts";
 import { revokeOrphans } from "./credentials.ts";
@@ -56,6 +57,8 @@ type Input = Parameters<ApiContext["setup"]["complete"]>[0];
 interface LinkAction {
   action: "setup.complete" | "people.join" | "people.new-password";
   email: string;
+  /** The account that the link is for. A new one gets its ID early, so that the event can name it. */
+  user: Actor;
   take(tx: Tx): Promise<boolean>;
   /** Restores the link after a failure, because the person has no other way to sign in. */
   restore(tx: Tx): Promise<void>;
@@ -71,7 +74,8 @@ async function complete(options: SetupServiceOptions, input: Input): Promise<Ref
       : await linkAction(options, input, hash);
   if (!use) return refusedLink(input.email);
   const note = (outcome: "done" | "refused" | "failed") =>
-    systemEvent({
+    // Without a valid link, nothing proves who has sent the request.
+    eventBy(outcome === "refused" ? controllerActor : use.user, {
       at: clock.nowMs(),
       action: use.action,
       object: { kind: "user", name: use.email },
@@ -100,12 +104,14 @@ function setupAction(
   { name, email, password }: Input,
   hash: string,
 ): LinkAction {
+  const id = randomUUID();
   return {
     action: "setup.complete",
     email,
+    user: { kind: "user", id, name },
     take: (tx) => tx.settings.take(settingKey, hash),
     restore: (tx) => tx.settings.set(settingKey, hash),
-    run: () => auth.createUser({ name, email, password, role: "admin", clusters: null }),
+    run: () => auth.createUser({ id, name, email, password, role: "admin", clusters: null }),
   };
 }
 
@@ -119,8 +125,10 @@ async function linkAction(
   if (!link) return null;
   const { email, role, clusters } = link;
   const person = await db.people.find(email);
+  const user = { kind: "user", id: person?.id ?? randomUUID(), name: person?.name ?? name } as const;
   const common = {
     email,
+    user,
     take: async (tx: Tx) => (await tx.people.takeLink(hash, clock.nowMs())) !== null,
     async restore(tx: Tx) {
       await tx.people.addLink({ ...link, tokenHash: hash });
@@ -131,7 +139,7 @@ async function linkAction(
     return {
       ...common,
       action: "people.join",
-      run: () => auth.createUser({ name, email, password, role, clusters }),
+      run: () => auth.createUser({ id: user.id, name, email, password, role, clusters }),
     };
   return (
     person && {

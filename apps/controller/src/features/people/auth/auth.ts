@@ -10,6 +10,7 @@ import { sessionOf } from "./sessions.ts";
 import { backToSignIn, callbackPath, redirectPath, singleSignOn } from "./single-sign-on.ts";
 
 interface NewUser extends Grant {
+  id?: string;
   name: string;
   email: string;
   password: string;
@@ -42,11 +43,11 @@ export function createAuth(options: AuthOptions): Auth {
       const { id, name, role, clusters } = session.person;
       return { kind: "user", id, name, role, clusters, ...(session.owes ? { owes: session.owes } : {}) };
     },
-    async createUser({ name, email, password, ...grant }) {
+    async createUser({ id, name, email, password, ...grant }) {
       const context = await auth.$context;
       const hash = await context.password.hash(password);
       const user = await context.internalAdapter.createUser(
-        { name, email, ...grantColumns(grant), emailVerified: false },
+        { ...(id && { id }), name, email, ...grantColumns(grant), emailVerified: false },
         { method: "email-password" },
       );
       await context.internalAdapter.linkAccount({
