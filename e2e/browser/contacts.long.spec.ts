@@ -35,7 +35,8 @@ test("a contact point can be added, tested and removed", async ({ browser }) => 
   await row.getByRole("button", { name: "Send test" }).click();
   await expect(page.getByText("The test message to duty was delivered")).toBeVisible();
   await row.getByRole("button", { name: "Remove" }).click();
-  await row.getByRole("button", { name: "Remove: duty" }).click();
+  await dialog.getByRole("button", { name: "Remove" }).click();
+  await expect(dialog).toHaveCount(0);
   await expect(row).toHaveCount(0);
   expect(problems).toEqual([]);
   server.close();

@@ -167,7 +167,8 @@ test("a fence password goes into a secret, and never into the draft", async () =
   await store("hunter3");
   await expect(row.getByRole("cell", { name: "2", exact: true })).toBeVisible();
   await row.getByRole("button", { name: "Remove" }).click();
-  await row.getByRole("button", { name: "Remove: bmc" }).click();
+  await dialog.getByRole("button", { name: "Remove" }).click();
+  await expect(dialog).toHaveCount(0);
   await expect(row).toHaveCount(0);
 });
 

@@ -2,6 +2,7 @@
 import { expect, type Page, test } from "@playwright/test";
 import { clippedContent } from "./clipping.ts";
 import { reportFault } from "./fake-fleet.ts";
+import { openPage, paths } from "./pages.ts";
 import { hasLab, signIn } from "./session.ts";
 
 // The tests set faults on the fake agents, which a lab lacks. CI runs them in the part `forms`.
@@ -10,57 +11,6 @@ test.describe.configure({ timeout: 240_000 });
 
 const phone = { width: 390, height: 844 };
 const desktop = { width: 1440, height: 900 };
-
-const variants = (path: string, values: readonly string[]): string[] => values.map((value) => path + value);
-
-const paths = [
-  "/",
-  "/services",
-  ...variants("/services?id=", ["web/http", "data/sql"]),
-  ...variants("/services/wlbs?cluster=web&view=", [
-    "hosts",
-    "rules",
-    "workers",
-    "heartbeats",
-    "history",
-    "ask",
-    "counters",
-    "setup",
-  ]),
-  ...variants("/services/mscs?cluster=data&view=", [
-    "groups",
-    "nodes",
-    "networks",
-    "quorum",
-    "history",
-    "setup",
-    "validation",
-  ]),
-  ...variants("/services/", [
-    "new",
-    "wlbs/import",
-    "mscs/adopt",
-    "wlbs/edit?what=cluster&cluster=web",
-    "mscs/edit?what=pair&cluster=data",
-  ]),
-  "/machines",
-  ...variants("/machines?node=db-2&view=", ["overview", "history", "logs"]),
-  "/incidents",
-  ...variants("/changes", ["", "?draft", "?new"]),
-  "/readiness",
-  "/readiness/what-if",
-  "/audit",
-  "/audit?show=targets",
-  ...variants("/settings?page=", [
-    "profile",
-    "users",
-    "sign-in",
-    "tokens",
-    "secrets",
-    "contacts",
-    "controller",
-  ]),
-];
 
 /** Pages whose URL contains an ID, by a page that links to them. */
 const linkedPages = [
@@ -71,13 +21,7 @@ const linkedPages = [
 let page: Page;
 const problems: string[] = [];
 
-/** A page that is still loading has nothing to cut off. */
-async function open(path: string): Promise<void> {
-  await page.goto(path);
-  await expect(page.locator("[data-link=live]")).toBeAttached();
-  await expect(page.getByRole("heading", { level: 1 })).toBeVisible();
-  await expect(page.locator("main .animate-pulse")).toHaveCount(0);
-}
+const open = (path: string): Promise<void> => openPage(page, path);
 
 test.beforeAll(async ({ browser }) => {
   page = await signIn(browser, problems);

@@ -117,7 +117,7 @@ test("a target can be added and fixed, and its checkpoints verify an export", as
   expect(received).toContain('"class_name":"Authentication"');
   const [key = ""] = /--key=\S+/.exec(await page.getByText("--key=").innerText()) ?? [];
   await targets.getByRole("button", { name: "Remove" }).click();
-  await targets.getByRole("button", { name: "Remove: " }).click();
+  await dialog.getByRole("button", { name: "Remove" }).click();
   await expect(page.getByText("No targets yet")).toBeVisible();
   await page.getByRole("link", { name: "Back to audit log" }).click();
   const kept = test.info().outputPath("collector.log");

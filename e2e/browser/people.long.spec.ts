@@ -30,6 +30,6 @@ test("an invited viewer cannot make changes and sees why", async ({ browser }) =
   await admin.reload();
   const row = admin.getByRole("row").filter({ hasText: "Vera Viewer" });
   await row.getByRole("button", { name: "Revoke access" }).click();
-  await row.getByRole("button", { name: "Revoke access: Vera Viewer" }).click();
+  await admin.getByRole("dialog").getByRole("button", { name: "Revoke access" }).click();
   await expect(viewer, "open pages are signed out too").toHaveURL(/sign-in/);
 });

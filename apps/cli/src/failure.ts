@@ -32,7 +32,7 @@ export function toFailure(error: unknown, url: string | null): Failure {
         exitCode,
       });
     const wantsHint = !("similar" in Object(error.data));
-    return new Failure(validationMessage(error.message) ?? escapeControls(error.message), {
+    return new Failure(escapedMessage(error), {
       exitCode,
       wantsHint,
     });
@@ -55,15 +55,14 @@ function refusalMessage(refusal: Refusal): string {
   return refusal.rule === "B-confirm" ? `${refusalLine(refusal)} (--yes)` : refusalLine(refusal);
 }
 
-/** Formats the API's JSON list of validation errors. Returns null for any other message. */
-function validationMessage(message: string): string | null {
-  if (!message.startsWith("[")) return null;
-  try {
-    const issues = JSON.parse(message) as { path: string[]; message: string }[];
-    return issues.map((issue) => escapeControls(`${issue.path.join(".")}: ${issue.message}`)).join("\n");
-  } catch {
-    return null;
-  }
+/** Invalid input gets one line per field. */
+function escapedMessage({ message, data }: { message: string; data?: unknown }): string {
+  const { issues = [{ path: "", message }] } = Object(data) as {
+    issues?: { path: string; message: string }[];
+  };
+  return issues
+    .map((issue) => escapeControls(`${issue.path && `${issue.path}: `}${issue.message}`))
+    .join("\n");
 }
 
 function extractRefusals(data: unknown): readonly Refusal[] {

@@ -21,7 +21,11 @@ export const settingsPages = [
   { id: "tokens", label: "API tokens", words: "cli scripts keys" },
   { id: "secrets", label: "Secrets", words: "passwords credentials" },
   { id: "contacts", label: "Contact points", words: "alerts notifications email slack webhook pager" },
-  { id: "controller", label: "Controller", words: "backups restore standby address" },
+  {
+    id: "controller",
+    label: "Controller",
+    words: "backups restore standby address support bundle support-bundle",
+  },
 ] as const;
 
 export type SettingsPageId = (typeof settingsPages)[number]["id"];

@@ -25,8 +25,8 @@ export interface ContactTest {
 
 export interface ContactsContext {
   list(): ContactView[];
-  /** Creates or updates a contact point. Omitted secrets are kept if the server is unchanged. Refusal: B-contact. */
-  set(actor: Actor, contact: Contact): Promise<ContactView | { refusals: Refusal[] }>;
+  /** Creates or updates a contact point. Omitted secrets are kept if the server is unchanged. Refusals: B-contact, B-contact-exists. */
+  set(actor: Actor, contact: Contact, replace?: boolean): Promise<ContactView | { refusals: Refusal[] }>;
   remove(actor: Actor, name: string): Promise<{ removed: string } | Missing>;
   /** Sends a test notification and waits for the response. */
   test(actor: Actor, name: string): Promise<ContactTest | Missing>;

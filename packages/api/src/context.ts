@@ -162,6 +162,8 @@ export interface PlanView {
   /** Parse errors with their positions. If there are any, `report.plan` is null. */
   problems: { line: number; column: number; path: string; message: string; cure: string }[];
   stale: boolean;
+  /** The ID of the plan that was deployed when this one was created. Only from `plans.get`, and absent if there was none. */
+  basePlanId?: string;
   /** The clusters and pairs taken from the submitted file; absent if the whole file was used. */
   only?: readonly string[];
   /** Absent if nothing is reverted, and in plans stored by older versions. */

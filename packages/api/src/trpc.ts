@@ -9,8 +9,10 @@
 import { createRefusal, didYouMean, type Refusal } from "@bulkhead/core/fleet";
 import { authStepRefusals, grantText, may, type Permission, refuseRole } from "@bulkhead/core/people";
 import { initTRPC, TRPCError } from "@trpc/server";
+import * as z from "zod";
 import type { ApiContext, Caller } from "./context.ts";
 import { isDisruptive } from "./disruptive-calls.ts";
+import { inputIssues, issueLines } from "./input-errors.ts";
 import { withoutLogs } from "./limits/logs.ts";
 import { limitedServices, type Reach } from "./limits/reach.ts";
 import { maskedServices } from "./masked-services.ts";
@@ -26,18 +28,28 @@ const t = initTRPC
   .create({
     transformer,
     sse: { ping: { enabled: true, intervalMs: 2_000 }, client: { reconnectAfterInactivityMs: 6_000 } },
-    errorFormatter({ shape, error, ctx }) {
+    errorFormatter({ shape, error, ctx, input }) {
       const refusals = error.cause instanceof RefusalError ? [...error.cause.refusals] : [];
       // Stack traces go to the controller's log, never to a browser.
       const { stack: _stack, ...data } = shape.data;
       const isInternal = error.code === "INTERNAL_SERVER_ERROR";
       const cause = isInternal ? ctx?.whyUnavailable?.() : null;
-      const message = isInternal ? (cause ?? internalMessage) : shape.message;
+      const issues =
+        error.code === "BAD_REQUEST" && error.cause instanceof z.core.$ZodError
+          ? inputIssues(error.cause, input)
+          : null;
+      const message = isInternal ? (cause ?? internalMessage) : issues ? issueLines(issues) : shape.message;
       const status = cause ? { code: "SERVICE_UNAVAILABLE" as const, httpStatus: 503 } : {};
       return {
         ...shape,
         message,
-        data: { ...data, ...status, refusals, ...("similar" in error && { similar: error.similar }) },
+        data: {
+          ...data,
+          ...status,
+          refusals,
+          ...(issues && { issues }),
+          ...("similar" in error && { similar: error.similar }),
+        },
       };
     },
   });

@@ -22,6 +22,7 @@ const allowed: Record<string, readonly string[]> = {
     "types:api",
     "api/changes",
     "api/conditions",
+    "api/support-archive",
     "api/usage-text",
     "core",
     "spec/document",
@@ -34,6 +35,7 @@ const allowed: Record<string, readonly string[]> = {
     "api/conditions",
     "api/usage-text",
     "api/drain-progress",
+    "api/support-archive",
     // `bulkhead server`, loaded when it is asked for.
     "controller/server",
     "controller/paths",

@@ -29,10 +29,8 @@ const matchesIn = (text: string): string[] =>
 const readingOthers = [
   "agents/node/src/logs/routine-lines.ts",
   "apps/cli/src/connection-errors.ts",
-  "apps/cli/src/failure.ts",
   "apps/cli/src/request.ts",
   "apps/cli/src/suggestions.ts",
-  "apps/console/src/api/errors.ts",
   "packages/core/src/mscs/live/instances.ts",
   "packages/db/src/refusals.ts",
   "packages/pacemaker/src/live/failure-log.ts",

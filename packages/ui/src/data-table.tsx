@@ -6,7 +6,7 @@ import { count } from "@bulkhead/core/format";
 import { ArrowDown, ArrowUp, Download } from "lucide-react";
 import { type ReactNode, useState } from "react";
 import { cn } from "./cn.ts";
-import { csvText, downloadText } from "./csv.ts";
+import { csvText, download } from "./csv.ts";
 import { matchesSearch } from "./search.ts";
 import { SearchField } from "./search-field.tsx";
 import { type Sorting, sortedKeys } from "./sort.ts";
@@ -236,7 +236,7 @@ function ExportButton<Row>({ label, columns, rows }: DataTableProps<Row>) {
   const save = () => {
     const lines = rows.map((row) => exported.map((column) => column.value?.(row) ?? null));
     const name = `${label.toLowerCase().replaceAll(/[^a-z0-9]+/g, "-")}.csv`;
-    downloadText(
+    download(
       name,
       csvText([exported.map((column) => column.csvHeader ?? column.header), ...lines]),
       "text/csv",

@@ -7,6 +7,8 @@ import { shellCheck, staticChecks } from "./static-checks.ts";
 import { onFakeFleet, onOwnMachines, withConsole } from "./systems.ts";
 import type { TestRun } from "./test-run.ts";
 
+export const safeguardSpecs = ["clicks", "forms", "settings"].map((topic) => `safeguards-${topic}.spec.ts`);
+
 export const quickParts: readonly Part[] = [
   { name: "static", title: "Types, lint, format and unused code", programs: shellCheck, run: staticChecks },
   { name: "unit", title: "Unit and database tests", run: unit },
@@ -41,7 +43,12 @@ export const ciParts: readonly Part[] = [
   {
     name: "forms",
     title: "The console without a lab",
-    covers: ["browser/forms.spec.ts", "browser/layout.spec.ts", "browser/root-causes.spec.ts"],
+    covers: [
+      "browser/forms.spec.ts",
+      "browser/layout.spec.ts",
+      "browser/root-causes.spec.ts",
+      ...safeguardSpecs.map((file) => `browser/${file}`),
+    ],
     run: forms,
   },
   {
@@ -100,6 +107,7 @@ async function forms(run: TestRun): Promise<void> {
       "forms.spec.ts",
       "layout.spec.ts",
       "root-causes.spec.ts",
+      ...safeguardSpecs,
       "--grep-invert=@lab",
     ]),
   );

@@ -1,4 +1,5 @@
 /** The slices of `--long`. Each has a system of its own. Split one that takes more than 20 minutes, unless it is a single test. */
+
 import { distributionOf } from "../../../packages/core/src/fleet/distributions.ts";
 import { osRelease } from "../apt.ts";
 import { findChromium } from "../chromium.ts";
@@ -6,6 +7,7 @@ import { latestRelease } from "../releases.ts";
 import { runtimeNode } from "../setup.ts";
 import { filesWithLongVariants } from "./long-variants.ts";
 import type { Part } from "./part.ts";
+import { safeguardSpecs } from "./parts.ts";
 import {
   ansible,
   fileSystems,
@@ -15,7 +17,7 @@ import {
   systemBuilder,
 } from "./programs.ts";
 import { runBrowser, runProjects, runSuite } from "./runners.ts";
-import { type MachineOptions, onOwnMachines, onProduct, withConsole } from "./systems.ts";
+import { type MachineOptions, onFakeFleet, onOwnMachines, onProduct, withConsole } from "./systems.ts";
 import type { TestRun } from "./test-run.ts";
 
 interface Tests extends MachineOptions {
@@ -285,6 +287,12 @@ export const slices: readonly Part[] = [
     "shell.long",
     "sign-in.long",
   ]),
+  {
+    name: "console-safeguards",
+    title: "Double clicks and wrong input on every page, on fake agents",
+    covers: safeguardSpecs.map((file) => `browser/${file}`),
+    run: (run) => onFakeFleet(run, (env) => runBrowser(run, env, ["--grep=the setup link|safeguards-"])),
+  },
   slice("drill", "Hard drills, and broken fencing", { folder: "drill", sharesData: true }),
   slice("patch", "Patch runs that are interrupted or go wrong", { folder: "patch", sharesData: true }),
   slice("planned-pauses", "Pauses of PgBouncer, what a move leaves behind, and a new glibc", {

@@ -47,13 +47,19 @@ function addKindCommands(alerts: Command, session: Session): void {
     const command = add.command(kind).description(text).argument("<name>");
     for (const field of fieldsOf(kind)) command.addOption(fieldOption(field));
     if (getsIncidents({ kind })) command.option("--errors-only", "do not send warnings", false);
+    command.option("--replace", "replace a contact point of this name that has another kind or destination");
     command.action(
-      async (name: string, { errorsOnly, ...options }: RawOptions & { errorsOnly?: boolean }) => {
+      async (
+        name: string,
+        { errorsOnly, replace, ...options }: RawOptions & { errorsOnly?: boolean; replace?: true },
+      ) => {
         const settings = Object.fromEntries(
           fieldsOf(kind).flatMap((field) => readFieldValue(field, options)),
         );
         const least = errorsOnly ? "error" : "warn";
-        const contact = await session.api().alerts.setContact.mutate({ name, kind, least, settings });
+        const contact = await session
+          .api()
+          .alerts.setContact.mutate({ name, kind, least, settings, replace });
         print(session.json(), contact, () =>
           [
             `${name} will ${getsIncidents(contact) ? "be notified of incidents" : "get a request every minute"}. To test it, run: bulkhead alerts test ${shellWord(name)}`,

@@ -35,7 +35,9 @@ export function addAudit(program: Command, session: Session): void {
   addFilterOptions(list);
   const file = audit
     .command("export")
-    .description("export the audit log, optionally filtered, to standard output or a file")
+    .description(
+      "export the audit log, optionally filtered, to standard output or a file; the export includes its own event",
+    )
     .addOption(new Option("--format <format>").choices(fileFormats).default("ndjson"))
     .option("-o, --output <file>", "output file (must not exist)")
     .option(

@@ -1,8 +1,7 @@
 /** `bulkhead support-bundle`: saves what a bug report needs as a .tar.gz file. */
 import fs from "node:fs";
-import path from "node:path";
 import type { SupportBundle } from "@bulkhead/api";
-import { errorText } from "@bulkhead/core/fleet";
+import { archiveName, packBundle } from "@bulkhead/api/support-archive";
 import { bytes, plural } from "@bulkhead/core/format";
 import type { Command } from "commander";
 import { createClient } from "../connect.ts";
@@ -17,7 +16,7 @@ export function addSupportBundle(program: Command, session: Session): void {
     .argument("[cluster|node...]", "fetch logs only from these clusters, pairs and nodes")
     .option("-o, --output <file>", "file to create (default: bulkhead-support-TIME.tar.gz)")
     .action(async (names: string[], { output }: { output?: string }) => {
-      const name = `bulkhead-support-${new Date().toISOString().replace(/[-:]|\.\d+/g, "")}`;
+      const name = archiveName(Date.now());
       const file = output ?? `${name}.tar.gz`;
       if (fs.existsSync(file))
         throw new Failure(`${file} already exists. Choose another file with --output.`);
@@ -25,33 +24,12 @@ export function addSupportBundle(program: Command, session: Session): void {
       const bundle = await createClient(session.connection(), { json: true }).support.bundle.mutate({
         names,
       });
-      const archive = await pack(name, bundle.files);
+      const archive = Buffer.from(await packBundle(name, bundle));
       fs.writeFileSync(file, archive, { flag: "wx", mode: 0o600 });
       const files = bundle.files.map(({ text: _text, ...rest }) => rest);
       const summary = { file, size: archive.length, files, omitted: bundle.omitted };
       print(session.json(), summary, () => summaryText(`${file} (${bytes(archive.length)})`, bundle));
     });
-}
-
-/** Returns a .tar.gz file that unpacks into the directory `name`. */
-async function pack(name: string, files: SupportBundle["files"]): Promise<Buffer> {
-  const [{ execFileSync }, { tmpdir }] = await Promise.all([import("node:child_process"), import("node:os")]);
-  const stage = fs.mkdtempSync(path.join(tmpdir(), "bulkhead-support-"));
-  try {
-    for (const file of files) {
-      // Resolving from the root first keeps every path inside the directory.
-      const target = path.join(stage, name, path.posix.resolve("/", file.path));
-      fs.mkdirSync(path.dirname(target), { recursive: true });
-      fs.writeFileSync(target, file.text);
-    }
-    return execFileSync("tar", ["-czf", "-", "-C", stage, name], { maxBuffer: Infinity, stdio: "pipe" });
-  } catch (error) {
-    throw new Failure(
-      `Cannot create the archive (${errorText(error)}). This needs tar, gzip and space in ${tmpdir()}.`,
-    );
-  } finally {
-    fs.rmSync(stage, { recursive: true, force: true });
-  }
 }
 
 function summaryText(saved: string, { files, omitted }: SupportBundle): string {

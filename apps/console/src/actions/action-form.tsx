@@ -13,8 +13,10 @@ export interface ActionFormProps {
   lines: readonly Effect[];
   /** The name that the user must type to confirm. Without one, a click is enough. */
   typed?: string | null;
-  /** The equivalent CLI command. */
-  shell: string;
+  /** Why the command must no longer be sent. */
+  obstacle?: string | null;
+  /** The equivalent CLI command, if there is one. */
+  shell: string | null;
   button: string;
   /** The label of the button that closes the form. Default: "Cancel". */
   closeButton?: string;
@@ -32,7 +34,7 @@ export function ActionForm(props: ActionFormProps) {
   const { lines, typed: requiredName = null, command } = props;
   const [typed, setTyped] = useState("");
   const isTyped = requiredName === null || typed.trim() === requiredName;
-  const obstacle = useContext(ObstacleContext);
+  const obstacle = useContext(ObstacleContext) ?? props.obstacle ?? null;
   // While the command is under way, it is itself the reason for the change.
   const staleReason = command.isPending ? null : obstacle;
   const blockedBy = staleReason ?? (isTyped ? null : `Type ${requiredName} first.`);
@@ -49,7 +51,7 @@ export function ActionForm(props: ActionFormProps) {
       {requiredName === null ? null : (
         <ConfirmNameField wanted={requiredName} value={typed} onChange={setTyped} />
       )}
-      <EquivalentCommand line={props.shell} />
+      {props.shell === null ? null : <EquivalentCommand line={props.shell} />}
       {staleReason === null ? null : <Notice role="warn" title={staleReason} live />}
       <ErrorNotice error={command.error} />
       <div className="flex flex-wrap justify-end gap-2">
@@ -59,8 +61,6 @@ export function ActionForm(props: ActionFormProps) {
           variant={lines.some(({ isDisruptive }) => isDisruptive) ? "danger" : "primary"}
           disabled={command.isPending}
           blockedBy={blockedBy}
-          // The second click of a double click can arrive before `isPending` is rendered.
-          onClick={(event) => event.detail > 1 && event.preventDefault()}
         >
           {command.isPending ? props.waiting : props.button}
         </Button>

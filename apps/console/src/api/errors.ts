@@ -1,5 +1,5 @@
 /** The single place where API errors are converted to user-facing messages. */
-import { errorText, type Refusal } from "@bulkhead/core/fleet";
+import { errorText, type Refusal, sentence } from "@bulkhead/core/fleet";
 import { isTRPCClientError } from "@trpc/client";
 
 export interface ApiError {
@@ -11,7 +11,13 @@ export interface ApiError {
   unreachable: boolean;
 }
 
+interface Issue {
+  path: string;
+  message: string;
+}
+
 interface ErrorData {
+  issues?: Issue[];
   code?: string;
   refusals?: Refusal[];
 }
@@ -33,7 +39,7 @@ export function toApiError(error: unknown): ApiError {
     return { message, refusals: [], signedOut: false, unreachable: true };
   }
   return {
-    message: plainMessage(error.message),
+    message: data.issues?.map(issueText).join(" ") ?? error.message,
     refusals: data.refusals ?? [],
     signedOut: data.code === "UNAUTHORIZED",
     unreachable: false,
@@ -43,15 +49,9 @@ export function toApiError(error: unknown): ApiError {
 export const isRefusedBy = (error: unknown, rule: string): boolean =>
   toApiError(error).refusals.some((refusal) => refusal.rule === rule);
 
-/** Validation errors arrive as a JSON list. Extracts their messages. */
-function plainMessage(message: string): string {
-  if (!message.startsWith("[")) return message;
-  try {
-    const problems = JSON.parse(message) as { message?: string; path?: (string | number)[] }[];
-    return problems
-      .map((problem) => `${problem.path?.join(".") ?? "input"}: ${problem.message ?? "invalid value"}`)
-      .join(" ");
-  } catch {
-    return message;
-  }
+/** Names the field as a form would: `groups.0.clientId` becomes "Client id", and `drainTimeoutS` "Drain timeout". */
+function issueText({ path, message }: Issue): string {
+  const name = path.split(".").findLast((key) => !/^\d+$/.test(key)) ?? "";
+  const words = name.replace(/(At|Ms|S)$/, "").replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+  return words === "" ? message : sentence(`${words}: ${message}`);
 }

@@ -12,6 +12,7 @@ import type { inferRouterInputs, inferRouterOutputs } from "@trpc/server";
 import { createTRPCContext } from "@trpc/tanstack-react-query";
 import superjson from "superjson";
 import { reauthenticationLink } from "./reauthentication-link.ts";
+import { singleFlightLink } from "./single-flight-link.ts";
 
 export const { TRPCProvider, useTRPC, useTRPCClient } = createTRPCContext<AppRouter>();
 
@@ -24,6 +25,7 @@ const url = "/trpc";
 export function makeClient() {
   const client: TRPCClient<AppRouter> = createTRPCClient<AppRouter>({
     links: [
+      singleFlightLink,
       reauthenticationLink(() => client),
       splitLink({
         condition: (operation) => operation.type === "subscription",

@@ -22,7 +22,7 @@ import { AuditTable } from "./audit-table.tsx";
 import { FilterBar } from "./filter-bar.tsx";
 import { IntegrityPage } from "./integrity-page.tsx";
 import { FailingTargets, IntegrityAlert } from "./log-alerts.tsx";
-import { useAuditFilters } from "./use-audit-filters.ts";
+import { type AuditFilters, useAuditFilters } from "./use-audit-filters.ts";
 
 const pageSize = 50;
 
@@ -40,14 +40,14 @@ function AuditLog() {
   return (
     <Page
       title="Audit log"
-      lead="Every attempt, refusal and change. Records are hash-chained, so any edit or deletion is detectable."
+      lead="Every attempt, refusal and change. Records are hash-chained, so any edit or deletion is detectable. An export is recorded too, and includes that event whatever the filters."
       actions={
         <>
           <Link href={auditIntegrityPath} className={buttonVariants()}>
             Targets and integrity
           </Link>
           {fileFormats.map((format) => (
-            <ExportLink key={format} format={format} filter={filters.filter} />
+            <ExportLink key={format} format={format} filters={filters} />
           ))}
         </>
       }
@@ -65,12 +65,15 @@ function AuditLog() {
 }
 
 /** Exports the filtered events with their proof. Spreadsheets open the CSV with accents intact. */
-function ExportLink({ format, filter }: { format: FileFormat; filter: AuditFilter }) {
+function ExportLink({ format, filters }: { format: FileFormat; filters: AuditFilters }) {
+  const { filter, problem } = filters;
   const trpc = useTRPC();
   const forbidden = useDenialReason("exportLog");
   const summary = useQuery(trpc.audit.summary.queryOptions(filter));
   const blockedBy =
-    forbidden ?? (summary.data?.action.length === 0 ? "No events match these filters." : null);
+    forbidden ??
+    (problem && `${problem}.`) ??
+    (summary.data?.action.length === 0 ? "No events match these filters." : null);
   const text = (
     <>
       <Download aria-hidden /> Export {format.toUpperCase()}

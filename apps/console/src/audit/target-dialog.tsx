@@ -20,6 +20,8 @@ type Target = Outputs["audit"]["targets"][number];
 
 interface SharedProps {
   headSeq: number;
+  /** The addresses of the existing targets. Undefined until they have loaded. */
+  taken: readonly string[] | undefined;
   onClose: () => void;
 }
 
@@ -44,7 +46,7 @@ const tokenFields: Record<TargetType, { label: string; help: string }> = {
   elasticsearch: { label: "API key", help: "The encoded API key, or USER:PASSWORD." },
 };
 
-function TargetForm({ before, headSeq, onClose }: SharedProps & { before: Target | null }) {
+function TargetForm({ before, headSeq, taken, onClose }: SharedProps & { before: Target | null }) {
   const trpc = useTRPC();
   const save = useMutation(trpc.audit.sendTo.mutationOptions({ onSuccess: onClose }));
   const [url, setUrl] = useState(before?.url ?? "");
@@ -59,8 +61,10 @@ function TargetForm({ before, headSeq, onClose }: SharedProps & { before: Target
     const form = new FormData(event.currentTarget);
     const fieldValue = (name: string) => (form.get(name) as string | null)?.trim() || undefined;
     const address = readTargetAddress(url.trim());
-    setProblem(typeof address === "string" ? `${address}.` : undefined);
-    if (typeof address === "string") return;
+    if (typeof address === "string") return setProblem(`${address}.`);
+    if (!before && taken?.includes(url.trim()))
+      return setProblem("This target already exists. Edit it instead.");
+    setProblem(undefined);
     const entered = { certificate: fieldValue("certificate") ?? "", key: fieldValue("key") ?? "" };
     save.mutate({
       url,
@@ -160,7 +164,12 @@ function TargetForm({ before, headSeq, onClose }: SharedProps & { before: Target
           />
         </>
       ) : null}
-      <FormFooter command={save} label="Save" onClose={onClose} />
+      <FormFooter
+        command={save}
+        label="Save"
+        blockedBy={taken ? null : "The list of targets has not loaded."}
+        onClose={onClose}
+      />
     </form>
   );
 }

@@ -5,13 +5,13 @@ import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { LoadingSkeleton, Section } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
-import { useMutation, useQuery } from "@tanstack/react-query";
+import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { ActionButton } from "../actions/action-button.tsx";
+import { ConfirmButton } from "../actions/confirm-button.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
-import { type Outputs, useTRPC } from "../api/trpc.ts";
+import { type Outputs, useTRPC, useTRPCClient } from "../api/trpc.ts";
 import { useHasPermission } from "../auth/role.ts";
-import { ConfirmButton } from "../settings/confirm-button.tsx";
 import { TargetDialog } from "./target-dialog.tsx";
 
 type Target = Outputs["audit"]["targets"][number];
@@ -19,11 +19,10 @@ type Target = Outputs["audit"]["targets"][number];
 const refreshMs = 1_000;
 
 export function Targets({ headSeq }: { headSeq: number }) {
-  const trpc = useTRPC();
+  const [trpc, client] = [useTRPC(), useTRPCClient()];
   const maySend = useHasPermission("sendLog");
   const list = useQuery(trpc.audit.targets.queryOptions(undefined, { refetchInterval: refreshMs }));
   const refresh = () => void list.refetch();
-  const stop = useMutation(trpc.audit.stopSending.mutationOptions({ onSuccess: refresh }));
   const [open, setOpen] = useState<Target | "new" | null>(null);
   const columns: Column<Target>[] = [
     {
@@ -50,8 +49,10 @@ export function Targets({ headSeq }: { headSeq: number }) {
             </ActionButton>
             <ConfirmButton
               label="Remove"
-              name={target.url}
-              onConfirm={() => stop.mutate({ url: target.url })}
+              title={`Remove target ${target.url}`}
+              effect="It gets no more events, and its token and certificates are deleted."
+              args={["audit", "stop-sending", target.url]}
+              onConfirm={() => client.audit.stopSending.mutate({ url: target.url })}
             />
           </span>
         ) : null,
@@ -67,7 +68,7 @@ export function Targets({ headSeq }: { headSeq: number }) {
         </ActionButton>
       }
     >
-      <ErrorNotice error={stop.error ?? list.error} />
+      <ErrorNotice error={list.error} />
       {list.isPending ? (
         <LoadingSkeleton />
       ) : (
@@ -82,6 +83,7 @@ export function Targets({ headSeq }: { headSeq: number }) {
       <TargetDialog
         target={open}
         headSeq={headSeq}
+        taken={list.data?.map(({ url }) => url)}
         onClose={() => {
           setOpen(null);
           refresh();

@@ -16,7 +16,7 @@ import { ErrorNotice } from "../api/error-notice.tsx";
 import { type Outputs, useTRPC } from "../api/trpc.ts";
 import { DrillButton } from "../drills/drill-button.tsx";
 import { drillCondition } from "../drills/drill-state.ts";
-import { useAddToDraft } from "../fleet-file/use-add-to-draft.ts";
+import { useAddPlanToDraft } from "../fleet-file/use-add-to-draft.ts";
 import { useFleetFile } from "../fleet-file/use-fleet-file.ts";
 import { type Job } from "../jobs/use-job.ts";
 import { useFleet } from "../live/live-provider.tsx";
@@ -108,12 +108,12 @@ const planColumns: Column<Plan>[] = [
 
 /** Adds the changes of an unapplied plan to the draft. */
 function ReopenPlanButton({ plan }: { plan: Plan }) {
-  const addToDraft = useAddToDraft();
+  const addToDraft = useAddPlanToDraft();
   return (
     <button
       type="button"
       className="font-medium text-active hover:underline"
-      onClick={() => addToDraft(`Unapplied plan by ${plan.createdBy}`, () => plan.yaml)}
+      onClick={() => addToDraft(`Unapplied plan by ${plan.createdBy}`, plan.id)}
     >
       <TimeAgo at={plan.createdAt} />
     </button>

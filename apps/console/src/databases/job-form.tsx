@@ -10,6 +10,7 @@ import { disruptive, type Effect, harmless } from "../actions/effect.ts";
 import { useTRPC, useTRPCClient } from "../api/trpc.ts";
 import { JobPanel } from "../jobs/job-panel.tsx";
 import { useRefreshJobs } from "../jobs/use-job.ts";
+import { SourceCheck } from "./source-check.tsx";
 import { SourceDifferences } from "./source-differences.tsx";
 
 export interface DatabaseFormProps {
@@ -89,7 +90,9 @@ export function DatabaseJobForm({
       command={start}
       onSend={() => start.mutate()}
       onClose={onClose}
-    />
+    >
+      {verb === "follow" ? <SourceCheck target={target} /> : null}
+    </ActionForm>
   );
 }
 

@@ -1,5 +1,4 @@
 /** The draft's page: change it with forms or in the editor, create a plan, review it and apply exactly that plan. */
-import { errorText } from "@bulkhead/core/fleet";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { LoadingSkeleton, Page, Section } from "@bulkhead/ui/page.tsx";
@@ -15,8 +14,8 @@ import { DiffView } from "../fleet-file/diff-view.tsx";
 import type { Draft, Revision } from "../fleet-file/draft.ts";
 import {
   emptyDraft,
-  type MergedDraft,
   rebase,
+  tryRebase,
   withoutLastChange,
   withTypedText,
 } from "../fleet-file/draft-changes.ts";
@@ -187,15 +186,6 @@ function DraftPage({ deployed, view }: { deployed: Revision; view: View }) {
       ) : null}
     </Page>
   );
-}
-
-/** Returns the reason if the draft cannot be merged. */
-function tryRebase(draft: Draft, deployed: Revision): MergedDraft | string {
-  try {
-    return rebase(draft, deployed);
-  } catch (error) {
-    return errorText(error);
-  }
 }
 
 function planBlockedBy({ yaml }: Draft, hasConflicts: boolean): string | null {

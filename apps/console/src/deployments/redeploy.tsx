@@ -11,7 +11,7 @@ import { ErrorNotice } from "../api/error-notice.tsx";
 import { type Inputs, type Outputs, useTRPCClient } from "../api/trpc.ts";
 import { DiffView } from "../fleet-file/diff-view.tsx";
 import type { Revision } from "../fleet-file/draft.ts";
-import { useAddToDraft } from "../fleet-file/use-add-to-draft.ts";
+import { useAddPlanToDraft, useAddToDraft } from "../fleet-file/use-add-to-draft.ts";
 import { useFleetFile } from "../fleet-file/use-fleet-file.ts";
 import { applyLine, restoreLine } from "../states/cli.ts";
 import { PlanResult } from "./plan-result.tsx";
@@ -35,9 +35,10 @@ function Redeploy({ id, verb, note, shell, file }: RedeployProps): ReactNode {
         ? client.plans.create.mutate({ yaml: file.yaml, base: file.deployed.planHash, override, brief: true })
         : client.deployments.planUndo.mutate({ id, override, brief: true }),
   });
-  const addToDraft = useAddToDraft();
+  const [addToDraft, addPlan] = [useAddToDraft(), useAddPlanToDraft()];
   const title = `${verb} deployment ${shortHash(id)}`;
-  const edit = () => addToDraft(title, (draft) => file?.yaml ?? plan.data?.yaml ?? draft);
+  const edit = () =>
+    plan.data ? addPlan(title, plan.data.id) : addToDraft(title, (now) => file?.yaml ?? now);
   const isSameFile = file !== undefined && file.yaml === file.deployed.yaml;
   const isEarlierFile = file !== undefined && !isSameFile;
   return (

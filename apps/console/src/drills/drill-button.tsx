@@ -18,7 +18,7 @@ export function DrillButton() {
       >
         Run a drill
       </ActionButton>
-      <DrillDialog isOpen={isOpen} clusters={clusters} onClose={() => setOpen(false)} />
+      {isOpen ? <DrillDialog target={null} onClose={() => setOpen(false)} /> : null}
     </>
   );
 }

@@ -77,7 +77,7 @@ function DialogOf({ action, onClose }: Props) {
     case "switch":
       return <SwitchDialog cluster={action.cluster} to="cluster" onClose={onClose} />;
     case "drill":
-      return <DrillDialog isOpen clusters={[action.target]} onClose={onClose} />;
+      return <DrillDialog target={action.target} onClose={onClose} />;
     case "updateAgent": {
       const nodes = fleet?.nodes.filter(({ name }) => name === action.node) ?? [];
       return <UpdateDialog open nodes={nodes} onClose={onClose} />;

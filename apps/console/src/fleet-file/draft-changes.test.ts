@@ -2,7 +2,7 @@
 
 import { readFleetData } from "@bulkhead/spec/document";
 import { expect, test } from "vitest";
-import { emptyDraft, rebase, upToDate, withChange, withoutLastChange } from "./draft-changes.ts";
+import { emptyDraft, rebase, upToDate, withChange, withoutLastChange, withPlan } from "./draft-changes.ts";
 
 const yaml = `version: 1
 wlbs:
@@ -86,4 +86,21 @@ test("comments of both users survive, even on adjacent lines", () => {
   const theirs = deployed(yaml.replace("# public", "# for customers"));
   const { yaml: merged } = upToDate(draftOf(yaml.replace("8081 }", "8082 } # moved")), theirs);
   for (const text of ["# for customers", "# moved", "8082"]) expect(merged).toContain(text);
+});
+
+test("an unapplied plan joins the draft without undoing a newer deployment", () => {
+  const newer = deployed(yaml.replace("8081", "8082"));
+  const plan = draftOf(withHttp("affinity: none"));
+  expect(withPlan(draftOf(withHttp("protocol: tcp")), plan, newer)).toMatchObject({
+    yaml: withHttp("protocol: tcp, affinity: none").replace("8081", "8082"),
+    base: newer,
+  });
+});
+
+test("a plan that conflicts or is invalid keeps its base, and never overwrites a draft", () => {
+  const newer = deployed(withHttp("protocol: udp"));
+  for (const plan of [draftOf(withHttp("protocol: tcp")), draftOf("wlbs: [")]) {
+    expect(withPlan(null, plan, newer)).toBe(plan);
+    expect(() => withPlan(draftOf(`${yaml}# mine`), plan, newer)).toThrow("Apply or discard your draft");
+  }
 });

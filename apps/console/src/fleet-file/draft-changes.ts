@@ -1,7 +1,7 @@
 /** Adds changes to the draft, and keeps it up to date with what others deploy. */
 
 import type { Path } from "@bulkhead/core/draft/plain-data";
-import { formatList } from "@bulkhead/core/fleet";
+import { errorText, formatList } from "@bulkhead/core/fleet";
 import type { Draft, Revision } from "./draft.ts";
 import { type Conflict, mergeFiles, type Side } from "./merge.ts";
 import { kindAt, withRename } from "./rename.ts";
@@ -36,6 +36,15 @@ export function rebase(draft: Draft, deployed: Revision, winner: Side = "mine"):
   return { draft: { ...draft, yaml, previous, base }, conflicts };
 }
 
+/** Returns the reason if the draft cannot be merged. */
+export function tryRebase(draft: Draft, deployed: Revision): MergedDraft | string {
+  try {
+    return rebase(draft, deployed);
+  } catch (error) {
+    return errorText(error);
+  }
+}
+
 /** The draft with everything that was deployed since it started. Throws if the user must resolve a conflict first. */
 export function upToDate(stored: Draft | null, deployed: Revision): Draft {
   const { draft, conflicts } = rebase(stored ?? emptyDraft(deployed), deployed);
@@ -52,6 +61,22 @@ export function withChange(draft: Draft, { before, after, summary }: Change, at:
   const replaced =
     conflicts.length === 0 ? "" : ` (replaces an earlier change to ${conflictPlaces(conflicts)})`;
   return { draft: { ...recorded(draft, summary + replaced), yaml, at }, conflicts };
+}
+
+/**
+ * Adds what an unapplied plan changes, and keeps what has been deployed since. `plan` is a draft on the revision that was planned against.
+ * If it cannot be merged, it stays on that revision, so that the draft's page asks about it.
+ */
+export function withPlan(stored: Draft | null, plan: Draft, deployed: Revision): Draft {
+  const merged = tryRebase(plan, deployed);
+  const isMerged = typeof merged !== "string" && merged.conflicts.length === 0;
+  if (stored === null) return isMerged ? merged.draft : plan;
+  if (!isMerged)
+    throw new Error(
+      "This plan cannot be merged with a newer deployment yet. Apply or discard your draft, then open the plan again.",
+    );
+  const change = { before: deployed.yaml, after: merged.draft.yaml, summary: plan.changes.join() };
+  return withChange(upToDate(stored, deployed), change, plan.at).draft;
 }
 
 /** Applies to the latest draft, so that it also covers references that another tab has added. */

@@ -2,11 +2,13 @@
 
 import type { FleetSnapshot } from "@bulkhead/api";
 import { EllipsisMenu, MenuSeparator } from "@bulkhead/ui/menu.tsx";
-import { PackageCheck } from "lucide-react";
-import { type ReactNode, useState } from "react";
+import { PackageCheck, Siren } from "lucide-react";
+import { type ReactNode, useContext, useState } from "react";
 import { ActionItem } from "../actions/action-item.tsx";
 import { ActionLink } from "../actions/action-link.tsx";
 import { MaintenanceMenuItem } from "../actions/maintenance-menu-item.tsx";
+import { drillOf } from "../drills/drill-state.ts";
+import { OpenFixContext } from "../how-to-fix.tsx";
 import { ServiceButton, ServiceMenuItems } from "../jobs/service-control.tsx";
 import { CommandDialog } from "../mscs/actions/command-dialog.tsx";
 import type { PairAction } from "../mscs/actions/pair-action.ts";
@@ -28,6 +30,7 @@ export function NodeCommands({ fleet, node }: { fleet: FleetSnapshot; node: Flee
   const [dialog, setDialog] = useState<"patch" | "replace" | "revoke" | null>(null);
   const [hostAction, setHostAction] = useState<Action | null>(null);
   const [pairAction, setPairAction] = useState<PairAction | null>(null);
+  const openFix = useContext(OpenFixContext);
   const isTakingOut = useSearchParams().has("maintain");
   const close = () => (isTakingOut ? replaceUrl(nodePath(name)) : setDialog(null));
   const cluster = fleet.wlbs.find((each) => each.name === node.cluster);
@@ -51,6 +54,13 @@ export function NodeCommands({ fleet, node }: { fleet: FleetSnapshot; node: Flee
           icon={<PackageCheck aria-hidden />}
           label="Patch"
           onSelect={() => setDialog("patch")}
+        />
+        <ActionItem
+          needs="operate"
+          icon={<Siren aria-hidden />}
+          label="Run a drill"
+          reason={node.role === null ? `${name} is in no cluster or pair.` : null}
+          onSelect={() => openFix(drillOf(fleet, name))}
         />
         <MenuSeparator />
         <MachineMenuItems onReplace={() => setDialog("replace")} onRevoke={() => setDialog("revoke")} />

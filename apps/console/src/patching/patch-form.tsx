@@ -6,19 +6,20 @@ import {
   scriptNameHint,
   scriptNamePattern,
 } from "@bulkhead/core/patching/request";
-import { Disclosure } from "@bulkhead/ui/disclosure.tsx";
 import { ChoiceField, TextField } from "@bulkhead/ui/field.tsx";
 import { Targets } from "../jobs/targets.tsx";
+import { Timeouts } from "../jobs/timeouts.tsx";
 
-/** The form's fields as typed. Times are local, and timeouts are in minutes. */
-export interface PatchForm extends Pick<PatchRequest, "targets" | "update" | "reboot"> {
+/** The form's fields as typed. Times are local. */
+export interface PatchForm
+  extends Pick<
+    PatchRequest,
+    "targets" | "update" | "reboot" | "drainTimeoutS" | "updateTimeoutS" | "healthTimeoutS"
+  > {
   script: string;
   reason: string;
   startAt: string;
   endAt: string;
-  drainTimeout: string;
-  updateTimeout: string;
-  healthTimeout: string;
 }
 
 export function newForm(targets: string[], update: PatchRequest["update"]): PatchForm {
@@ -31,14 +32,14 @@ export function newForm(targets: string[], update: PatchRequest["update"]): Patc
     reason: "",
     startAt: "",
     endAt: "",
-    drainTimeout: String(drainTimeoutS / 60),
-    updateTimeout: String(updateTimeoutS / 60),
-    healthTimeout: String(healthTimeoutS / 60),
+    drainTimeoutS,
+    updateTimeoutS,
+    healthTimeoutS,
   };
 }
 
 export function requestOf(form: PatchForm): PatchRequest {
-  const { targets, update, reboot } = form;
+  const { targets, update, reboot, drainTimeoutS, updateTimeoutS, healthTimeoutS } = form;
   const time = (text: string): number | null => (text === "" ? null : new Date(text).getTime());
   return {
     targets,
@@ -48,9 +49,9 @@ export function requestOf(form: PatchForm): PatchRequest {
     reason: form.reason.trim() || null,
     startAt: time(form.startAt),
     endAt: time(form.endAt),
-    drainTimeoutS: Number(form.drainTimeout) * 60,
-    updateTimeoutS: Number(form.updateTimeout) * 60,
-    healthTimeoutS: Number(form.healthTimeout) * 60,
+    drainTimeoutS,
+    updateTimeoutS,
+    healthTimeoutS,
   };
 }
 
@@ -77,11 +78,11 @@ interface FieldsProps {
 export function PatchFields({ form, choices, onChange }: FieldsProps) {
   const isManual = form.update === "manual";
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
-  const text = (name: Exclude<keyof PatchForm, "targets" | "update" | "reboot">) => ({
+  const text = (name: "script" | "reason" | "startAt" | "endAt") => ({
     value: form[name],
     onChange: ({ target }: { target: { value: string } }) => onChange({ [name]: target.value }),
   });
-  const minutes = { type: "number", min: 1, max: 1440, required: true };
+  const { drainTimeoutS, updateTimeoutS, healthTimeoutS } = form;
   return (
     <>
       {choices ? <Targets choices={choices} targets={form.targets} onChange={onChange} /> : null}
@@ -132,25 +133,10 @@ export function PatchFields({ form, choices, onChange }: FieldsProps) {
         />
       </div>
       <TextField label="Reason (optional)" help="Shown to other users." maxLength={100} {...text("reason")} />
-      <Disclosure summary="Timeouts in minutes">
-        <div className="grid items-start gap-4 sm:grid-cols-3">
-          <TextField
-            label="Drain"
-            help="Open connections are then closed."
-            {...minutes}
-            {...text("drainTimeout")}
-          />
-          {isManual ? null : (
-            <TextField label="Update" help="The run then halts." {...minutes} {...text("updateTimeout")} />
-          )}
-          <TextField
-            label="Health"
-            help="To come back and be healthy."
-            {...minutes}
-            {...text("healthTimeout")}
-          />
-        </div>
-      </Disclosure>
+      <Timeouts
+        seconds={{ drainTimeoutS, healthTimeoutS, ...(!isManual && { updateTimeoutS }) }}
+        onChange={onChange}
+      />
     </>
   );
 }

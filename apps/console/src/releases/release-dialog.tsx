@@ -2,7 +2,7 @@
 
 import { differsFromCluster, type WlbsCluster } from "@bulkhead/api/conditions";
 import { shellWord } from "@bulkhead/core/fleet";
-import { releaseScript, versionHint, versionPattern } from "@bulkhead/core/releases/request";
+import { releaseDefaults, releaseScript, versionHint, versionPattern } from "@bulkhead/core/releases/request";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { TextField } from "@bulkhead/ui/field.tsx";
 import { useMutation } from "@tanstack/react-query";
@@ -12,6 +12,7 @@ import { FormFooter } from "../actions/form-footer.tsx";
 import { type Outputs, useTRPC } from "../api/trpc.ts";
 import { focusOnce } from "../jobs/focus-once.ts";
 import { PlannedMachines } from "../jobs/planned-machines.tsx";
+import { Timeouts } from "../jobs/timeouts.tsx";
 import { useRefreshJobs } from "../jobs/use-job.ts";
 import { goTo } from "../navigation.ts";
 import { patchPath } from "../paths.ts";
@@ -27,6 +28,7 @@ export function ReleaseDialog({
   onClose: () => void;
 }): ReactNode {
   const [typed, setTyped] = useState({ version: "", from: "" });
+  const [timeouts, setTimeouts] = useState(releaseDefaults);
   const plan = useMutation(useTRPC().releases.plan.mutationOptions());
   const [version, from] = [typed.version.trim() || null, typed.from.trim() || null];
   const canCatchUp = cluster.hosts.some((host) => differsFromCluster(cluster, host));
@@ -48,7 +50,8 @@ export function ReleaseDialog({
           className="grid gap-4 wrap-anywhere"
           onSubmit={(event) => {
             event.preventDefault();
-            if (obstacle === null && !plan.isPending) plan.mutate({ cluster: cluster.name, version, from });
+            if (obstacle === null && !plan.isPending)
+              plan.mutate({ cluster: cluster.name, version, from, ...timeouts });
           }}
         >
           <TextField
@@ -69,6 +72,7 @@ export function ReleaseDialog({
               onChange={({ target }) => setTyped({ ...typed, from: target.value })}
             />
           ) : null}
+          <Timeouts seconds={timeouts} onChange={(change) => setTimeouts({ ...timeouts, ...change })} />
           <FormFooter
             command={plan}
             label={plan.isPending ? "Checking the hosts" : label}
@@ -94,7 +98,16 @@ function Plan({ plan, onBack }: { plan: Outputs["releases"]["plan"]; onBack: () 
     }),
   );
   const { cluster, version, from } = request;
-  const words = [cluster, ...(version === null ? [] : [version]), ...(from === null ? [] : ["--from", from])];
+  const timeouts = (["drain", "update", "health"] as const).flatMap((what) => {
+    const name = `${what}TimeoutS` as const;
+    return request[name] === releaseDefaults[name] ? [] : [`--${what}-timeout`, `${request[name]}s`];
+  });
+  const words = [
+    cluster,
+    ...(version === null ? [] : [version]),
+    ...(from === null ? [] : ["--from", from]),
+    ...timeouts,
+  ];
   const isRefused = refusals.some(({ severity }) => severity === "error");
   return (
     <div className="grid grid-cols-[minmax(0,1fr)] gap-4">

@@ -1,5 +1,6 @@
 /** An entry of the command palette. */
 import type { Permission } from "@bulkhead/core/people";
+import type { FixAction } from "@bulkhead/core/problems";
 import type { LucideIcon } from "lucide-react";
 import type { PairAction } from "../mscs/actions/pair-action.ts";
 import type { Action } from "../wlbs/actions/action.ts";
@@ -10,8 +11,8 @@ export type PendingCommand = { tier: "wlbs"; action: Action } | { tier: "mscs"; 
 
 export interface Entry extends Searchable {
   icon: LucideIcon;
-  /** A path in the console, or a command. Commands are built on selection, because a large fleet has thousands. */
-  target: string | (() => PendingCommand);
+  /** A path in the console, an action with a dialog, or a command. Commands are built on selection, because a large fleet has thousands. */
+  target: string | FixAction | (() => PendingCommand);
   needs?: Permission;
   /** Why the command is unavailable now, or null. */
   blockedBy?(): string | null;

@@ -8,6 +8,7 @@ import { pairCommandSpec } from "@bulkhead/core/mscs";
 import { type Service, worstServicesFirst } from "@bulkhead/core/services";
 import { portText, rangesOf, ruleVerbs, type WlbsActionVerb, wlbsCommand } from "@bulkhead/core/wlbs";
 import { Activity, ArrowLeftRight, BellOff, Plus, Server, Split, SquareTerminal } from "lucide-react";
+import { databaseOf } from "../databases/database-model.ts";
 import { pairChoices } from "../mscs/actions/pair-choices.ts";
 import { clustersToJoin } from "../nodes/next-step.ts";
 import { maintenancePath, mscsPath, nodePath, servicePath, takeOutPath, wlbsPath } from "../paths.ts";
@@ -20,11 +21,14 @@ import {
 } from "../wlbs/actions/host-actions.ts";
 import { ruleAction, ruleAllBlockedBy, ruleBlockedBy } from "../wlbs/actions/rule-actions.ts";
 import type { Entry } from "./entry.ts";
+import { jobEntries } from "./job-entries.ts";
 
 export function fleetEntries(fleet: FleetSnapshot): Entry[] {
   const { wlbs, mscs, nodes } = fleet;
   const troubled = worstServicesFirst(fleet.services.filter(({ state }) => state !== "up"));
-  const withState = (entry: Entry, place: string, name?: string): Entry => {
+  const withState = (plain: Entry, place: string, name?: string): Entry => {
+    const units = fleet.services.find((one) => one.cluster === place && one.name === name)?.units ?? [];
+    const entry = { ...plain, keywords: [...(plain.keywords ?? []), ...units] };
     const worst = troubled.find((one) => one.cluster === place && one.name === (name ?? one.name));
     return worst ? { ...entry, hint: hintOf(serviceLabel(worst).word, entry.hint ?? "") } : entry;
   };
@@ -43,6 +47,7 @@ export function fleetEntries(fleet: FleetSnapshot): Entry[] {
     ...nodes.map((node) => nodeEntry(fleet, node)),
     ...nodes.map(({ name }) => takeOutCommand(name)),
     ...nodes.flatMap((node) => addCommands(fleet, node)),
+    ...jobEntries(fleet),
     ...wlbs.flatMap(hostCommands),
     ...mscs.flatMap(pairCommands),
     ...wlbs.flatMap(ruleCommands),
@@ -83,7 +88,15 @@ function groupEntry(pair: MscsCluster, group: MscsGroup): Entry {
     label: id,
     hint: hintOf("Service", addressesOf(group).join(", "), ports.map((port) => `port ${port}`).join(", ")),
     names: [id, group.name, ...addressesOf(group)],
-    keywords: ["group", ...group.resources.flatMap(({ name, type }) => [name, type])],
+    keywords: [
+      "group",
+      ...group.resources.flatMap((each) => [
+        each.name,
+        each.type,
+        ...("unit" in each && each.unit ? [each.unit] : []),
+      ]),
+      ...(databaseOf(pair, group.name) ? ["database", "backups", "restore", "follow", "cutover"] : []),
+    ],
     ports: ports.map((port) => ({ startPort: port, endPort: port })),
     icon: Activity,
     target: servicePath(id),
@@ -191,19 +204,22 @@ function pairCommands(pair: MscsCluster): Entry[] {
     names: [name, address],
   }));
   return [...groups, ...nodes].flatMap(({ object, names }) =>
-    pairChoices(pair, object).map((choice): Entry => {
-      const { command: verb, synonyms = [], modes } = pairCommandSpec(choice.verb);
-      return {
-        ...command,
-        label: choice.build().title,
-        hint: `Command in ${pair.name}`,
-        names,
-        keywords: ["mscs", object.kind],
-        verbs: [verb, ...synonyms.filter((word) => word === choice.mode || !modes?.includes(word))],
-        blockedBy: choice.blockedBy,
-        target: () => ({ tier: "mscs", action: choice.build() }),
-      };
-    }),
+    pairChoices(pair, object)
+      // A replicated database has a restart of its own, which keeps it serving.
+      .filter(({ verb }) => verb !== "restart" || !databaseOf(pair, object.name))
+      .map((choice): Entry => {
+        const { command: verb, synonyms = [], modes } = pairCommandSpec(choice.verb);
+        return {
+          ...command,
+          label: choice.build().title,
+          hint: `Command in ${pair.name}`,
+          names,
+          keywords: ["mscs", object.kind],
+          verbs: [verb, ...synonyms.filter((word) => word === choice.mode || !modes?.includes(word))],
+          blockedBy: choice.blockedBy,
+          target: () => ({ tier: "mscs", action: choice.build() }),
+        };
+      }),
   );
 }
 

@@ -3,7 +3,7 @@
 import { workerRole } from "@bulkhead/api/conditions";
 import { percent } from "@bulkhead/core/format";
 import { hasReplicaOn } from "@bulkhead/core/mscs";
-import { type Service } from "@bulkhead/core/services";
+import { refuseMovingClients, type Service } from "@bulkhead/core/services";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Section } from "@bulkhead/ui/page.tsx";
 import { ActionButton } from "../actions/action-button.tsx";
@@ -34,14 +34,23 @@ export function Members({ fleet, service, onCommand }: ServiceProps) {
   };
   const commands = ({ node }: Member) => {
     const host = cluster?.hosts.find((each) => each.node === node);
+    const obstacle = (services: readonly Service[]): string | null => {
+      const refusal = refuseMovingClients(services.find(({ id }) => id === service.id) ?? service, node);
+      return refusal && `${refusal.message}. ${refusal.reason} ${refusal.fix}`;
+    };
     return (
       <span className="inline-flex gap-1.5">
         {cluster && rule && host ? (
           <ActionButton
             needs="operate"
             size="sm"
-            blockedBy={ruleBlockedBy("drain", rule, host)}
-            onClick={() => onCommand({ tier: "wlbs", action: ruleAction("drain", { cluster, rule, host }) })}
+            blockedBy={ruleBlockedBy("drain", rule, host) ?? obstacle(fleet.services)}
+            onClick={() =>
+              onCommand({
+                tier: "wlbs",
+                action: { ...ruleAction("drain", { cluster, rule, host }), obstacle },
+              })
+            }
           >
             Move clients away
           </ActionButton>

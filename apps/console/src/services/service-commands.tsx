@@ -46,6 +46,11 @@ export function ServiceCommands({ fleet, service, onCommand }: ServiceProps) {
       ) : (
         <RestartButton service={service} host={null} />
       )}
+      {service.applicationUnits && !isWorker ? (
+        <ActionButton needs="operate" onClick={() => openFix({ kind: "restartApplication", cluster })}>
+          Restart application
+        </ActionButton>
+      ) : null}
       {front ? <ReleaseButton cluster={front} /> : null}
       <ActionLink needs="operate" href={logsPath(main?.node ?? "", logNameOf(pair, service))}>
         Logs

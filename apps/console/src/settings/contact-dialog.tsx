@@ -3,6 +3,7 @@
 import {
   type ContactField,
   type ContactKind,
+  changesServer,
   contactKindIds,
   contactKinds,
   fieldProblem,
@@ -18,6 +19,8 @@ import { FormFooter } from "../actions/form-footer.tsx";
 import { type Outputs, useTRPC } from "../api/trpc.ts";
 
 type Contact = Outputs["alerts"]["contacts"][number];
+
+const askedAgainHelp = "Enter it again. A stored secret is never sent to another server.";
 
 interface ContactDialogProps {
   /** Null closes the dialog. */
@@ -48,20 +51,24 @@ function ContactForm({ before, onClose }: { before: Contact | null; onClose: () 
   const save = useMutation(trpc.alerts.setContact.mutationOptions({ onSuccess: onClose }));
   /** Errors are shown only after the first attempt to save. */
   const [isTried, setTried] = useState(false);
-  const problems = new Map(
-    fieldsOf(kind).flatMap((field) => {
-      const value = settings[field.name]?.trim() || undefined;
-      const isKept = value === undefined && before?.secrets.includes(field.name);
-      const problem = isKept ? null : fieldProblem(field, value);
-      return problem ? [[field.name, render(problem).fix]] : [];
-    }),
-  );
+  /** The stored secrets that a new server does without. */
+  const [dropped, setDropped] = useState<readonly string[]>([]);
+  const isMoved = before !== null && changesServer({ kind, settings }, before.settings);
+  const isStored = ({ name }: ContactField): boolean => before?.secrets.includes(name) ?? false;
+  const isAskedAgain = (field: ContactField): boolean => isMoved && isStored(field) && !field.isServer;
+  const errorOf = (field: ContactField): string | undefined => {
+    const value = settings[field.name]?.trim() || undefined;
+    if (value === undefined && isAskedAgain(field))
+      return dropped.includes(field.name) ? undefined : "Enter it again, or continue without it.";
+    const problem = value === undefined && isStored(field) ? null : fieldProblem(field, value);
+    return problem ? render(problem).fix : undefined;
+  };
   const submit = (event: FormEvent) => {
     event.preventDefault();
     setTried(true);
-    const known = fieldsOf(kind).map((field) => [field.name, settings[field.name] ?? ""]);
-    if (problems.size === 0)
-      save.mutate({ name, kind, least, settings: Object.fromEntries(known) as Record<string, string> });
+    if (fieldsOf(kind).some(errorOf)) return;
+    const known = Object.fromEntries(fieldsOf(kind).map(({ name }) => [name, settings[name] ?? ""]));
+    save.mutate({ name, kind, least, settings: known, replace: before !== null });
   };
   return (
     <form onSubmit={submit} className="grid gap-4">
@@ -100,14 +107,29 @@ function ContactForm({ before, onClose }: { before: Contact | null; onClose: () 
         autoComplete="off"
       />
       {fieldsOf(kind).map((field) => (
-        <SettingField
-          key={`${kind} ${field.name}`}
-          field={field}
-          value={settings[field.name] ?? ""}
-          isKept={before?.secrets.includes(field.name) ?? false}
-          error={isTried ? problems.get(field.name) : undefined}
-          onChange={(value) => setSettings({ ...settings, [field.name]: value })}
-        />
+        <div key={`${kind} ${field.name}`} className="grid gap-1.5">
+          <SettingField
+            field={isAskedAgain(field) ? { ...field, help: askedAgainHelp } : field}
+            value={settings[field.name] ?? ""}
+            isKept={isStored(field) && !isAskedAgain(field)}
+            error={isTried ? errorOf(field) : undefined}
+            onChange={(value) => setSettings({ ...settings, [field.name]: value })}
+          />
+          {isAskedAgain(field) && !settings[field.name] ? (
+            <label className="flex items-center gap-2 text-dense">
+              <input
+                type="checkbox"
+                checked={dropped.includes(field.name)}
+                onChange={({ target }) =>
+                  setDropped(
+                    target.checked ? [...dropped, field.name] : dropped.filter((one) => one !== field.name),
+                  )
+                }
+              />
+              Continue without it
+            </label>
+          ) : null}
+        </div>
       ))}
       <FormFooter command={save} label="Save" onClose={onClose} />
     </form>

@@ -8,9 +8,9 @@ import { State } from "@bulkhead/ui/state.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { useState } from "react";
+import { ConfirmButton } from "../actions/confirm-button.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
-import { type Outputs, useTRPC } from "../api/trpc.ts";
-import { ConfirmButton } from "./confirm-button.tsx";
+import { type Outputs, useTRPC, useTRPCClient } from "../api/trpc.ts";
 import { ContactDialog } from "./contact-dialog.tsx";
 
 type Contact = Outputs["alerts"]["contacts"][number];
@@ -18,12 +18,11 @@ type Contact = Outputs["alerts"]["contacts"][number];
 const refreshMs = 5_000;
 
 export function Contacts() {
-  const trpc = useTRPC();
+  const [trpc, client] = [useTRPC(), useTRPCClient()];
   const queries = useQueryClient();
   const refresh = () => void queries.invalidateQueries({ queryKey: trpc.alerts.contacts.queryKey() });
   const list = useQuery(trpc.alerts.contacts.queryOptions(undefined, { refetchInterval: refreshMs }));
   const test = useMutation(trpc.alerts.testContact.mutationOptions({ onSuccess: refresh }));
-  const remove = useMutation(trpc.alerts.removeContact.mutationOptions({ onSuccess: refresh }));
   /** The contact point being edited, "new" when adding one, or null. */
   const [open, setOpen] = useState<Contact | "new" | null>(null);
   const columns: Column<Contact>[] = [
@@ -62,8 +61,10 @@ export function Contacts() {
           </Button>
           <ConfirmButton
             label="Remove"
-            name={contact.name}
-            onConfirm={() => remove.mutate({ name: contact.name })}
+            title={`Remove contact point ${contact.name}`}
+            effect={`${contact.name} gets no more notifications, and its settings are deleted.`}
+            args={["alerts", "remove", contact.name]}
+            onConfirm={() => client.alerts.removeContact.mutate({ name: contact.name })}
           />
         </span>
       ),
@@ -83,7 +84,7 @@ export function Contacts() {
           <span className="break-words">{test.data.answer}</span>
         </Notice>
       ) : null}
-      <ErrorNotice error={test.error ?? remove.error ?? list.error} />
+      <ErrorNotice error={test.error ?? list.error} />
       {list.isPending ? (
         <LoadingSkeleton />
       ) : (

@@ -6,14 +6,16 @@ import { CopyBlock } from "@bulkhead/ui/copy.tsx";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Section } from "@bulkhead/ui/page.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
-import { useMutation, useQuery } from "@tanstack/react-query";
+import { useQuery } from "@tanstack/react-query";
 import { useState } from "react";
 import { ActionButton } from "../actions/action-button.tsx";
+import { ConfirmButton } from "../actions/confirm-button.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
-import { useTRPC } from "../api/trpc.ts";
+import { useTRPC, useTRPCClient } from "../api/trpc.ts";
 import { useFleet } from "../live/live-provider.tsx";
 import { ConditionView } from "../states/condition-view.tsx";
 import { ControllerDialog } from "./controller-dialog.tsx";
+import { SupportBundle } from "./support-bundle.tsx";
 
 const columns: Column<ControllerView>[] = [
   {
@@ -31,9 +33,8 @@ const columns: Column<ControllerView>[] = [
 ];
 
 export function Controllers() {
-  const trpc = useTRPC();
+  const [trpc, client] = [useTRPC(), useTRPCClient()];
   const list = useQuery(trpc.controllers.list.queryOptions(undefined, { refetchInterval: 5_000 }));
-  const forget = useMutation(trpc.controllers.forget.mutationOptions({ onSuccess: () => list.refetch() }));
   const [isMoving, setMoving] = useState(false);
   const { controllers = [], nodes = [] } = useFleet() ?? {};
   const actions: Column<ControllerView> = {
@@ -41,20 +42,20 @@ export function Controllers() {
     align: "right",
     cell: ({ url, state }) =>
       state === "offline" ? (
-        <ActionButton
+        <ConfirmButton
           needs="enrol"
-          size="sm"
-          aria-label={`Forget ${url}`}
-          onClick={() => forget.mutate({ url })}
-        >
-          Forget
-        </ActionButton>
+          label="Forget"
+          title={`Forget controller ${url}`}
+          effect="The agents no longer try this address when the active controller stops."
+          args={["controllers", "forget", url]}
+          onConfirm={() => client.controllers.forget.mutate({ url })}
+        />
       ) : null,
   };
   return (
     <>
       <Section title="Controllers" note="If the active controller stops, a standby controller takes over.">
-        <ErrorNotice error={forget.error ?? list.error} />
+        <ErrorNotice error={list.error} />
         <DataTable
           label="Controllers"
           columns={[...columns, actions]}
@@ -72,6 +73,7 @@ export function Controllers() {
       >
         <CopyBlock label="Backup command" text="bulkhead server backup /root/fleet.backup" />
       </Section>
+      <SupportBundle />
       <ControllerDialog
         open={isMoving}
         controllers={controllers}

@@ -4,16 +4,16 @@ import { Button } from "@bulkhead/ui/button.tsx";
 import { TextField } from "@bulkhead/ui/field.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { type ReactNode, useState } from "react";
+import { ConfirmButton } from "../actions/confirm-button.tsx";
 import { type AuthenticatorChange, AuthenticatorDialog } from "../auth/authenticator-dialog.tsx";
 import { useReauthentication } from "../auth/use-reauthentication.ts";
 import { authCall } from "../auth-flow/auth-call.ts";
 import { addPasskey } from "../auth-flow/passkeys.ts";
 import { useAttempt } from "../auth-flow/use-attempt.tsx";
-import { ConfirmButton } from "./confirm-button.tsx";
 
 export function Factors({ hasApp, passkeys, isRequired }: OwnFactors) {
   const withReauth = useReauthentication();
-  const { busy, notice, run, submit } = useAttempt();
+  const { busy, notice, submit } = useAttempt();
   const [change, setChange] = useState<AuthenticatorChange | null>(null);
   const mayRemove = !isRequired || passkeys.length + Number(hasApp) > 1;
   return (
@@ -42,8 +42,10 @@ export function Factors({ hasApp, passkeys, isRequired }: OwnFactors) {
             {mayRemove ? (
               <ConfirmButton
                 label="Remove"
-                name={name}
-                onConfirm={() => run(() => withReauth(() => authCall("passkey/delete-passkey", { id })))}
+                title={`Remove passkey ${name}`}
+                effect="You can no longer sign in with this passkey."
+                args={null}
+                onConfirm={() => withReauth(() => authCall("passkey/delete-passkey", { id }))}
               />
             ) : null}
           </Row>

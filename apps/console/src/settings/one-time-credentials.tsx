@@ -3,21 +3,17 @@ import { type Credential, credentialKinds, grantText, issuerText, subjectText } 
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { LoadingSkeleton } from "@bulkhead/ui/page.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
-import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
+import { useQuery } from "@tanstack/react-query";
+import { ConfirmButton } from "../actions/confirm-button.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
-import { useTRPC } from "../api/trpc.ts";
-import { ConfirmButton } from "./confirm-button.tsx";
+import { useTRPC, useTRPCClient } from "../api/trpc.ts";
 
 const kindText = ({ kind, grant }: Credential): string =>
   `${credentialKinds[kind].title}${grant ? ` as ${grantText(grant)}` : ""}`;
 
 export function OneTimeCredentials() {
-  const trpc = useTRPC();
-  const queries = useQueryClient();
+  const [trpc, client] = [useTRPC(), useTRPCClient()];
   const list = useQuery(trpc.credentials.list.queryOptions({}));
-  // Refresh everything: invitations also appear under Users, and a failure means this list is stale.
-  const onSettled = () => void queries.invalidateQueries();
-  const revoke = useMutation(trpc.credentials.revoke.mutationOptions({ onSettled }));
   const columns: Column<Credential>[] = [
     {
       header: "For",
@@ -34,14 +30,20 @@ export function OneTimeCredentials() {
     {
       header: "",
       align: "right",
-      cell: ({ id, subject }) => (
-        <ConfirmButton label="Revoke" name={subject} onConfirm={() => revoke.mutate({ id })} />
+      cell: (credential) => (
+        <ConfirmButton
+          label="Revoke"
+          title={`Revoke the ${credentialKinds[credential.kind].title} for ${subjectText(credential)}`}
+          effect="It stops working at once."
+          args={["credentials", "revoke", credential.id]}
+          onConfirm={() => client.credentials.revoke.mutate({ id: credential.id })}
+        />
       ),
     },
   ];
   return (
     <div className="grid gap-4">
-      <ErrorNotice error={revoke.error ?? list.error} />
+      <ErrorNotice error={list.error} />
       {list.isPending ? (
         <LoadingSkeleton />
       ) : (

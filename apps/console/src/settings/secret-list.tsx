@@ -9,11 +9,11 @@ import { ChoiceField } from "@bulkhead/ui/field.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { LoadingSkeleton } from "@bulkhead/ui/page.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
-import { useMutation } from "@tanstack/react-query";
 import { useMemo, useState } from "react";
 import { ActionLink } from "../actions/action-link.tsx";
+import { ConfirmButton } from "../actions/confirm-button.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
-import { useTRPC } from "../api/trpc.ts";
+import { useTRPCClient } from "../api/trpc.ts";
 import { useMe } from "../auth/role.ts";
 import { useDraft } from "../fleet-file/use-draft.ts";
 import { useFleetFile } from "../fleet-file/use-fleet-file.ts";
@@ -21,7 +21,6 @@ import { SecretDialog } from "../forms/secrets/secret-dialog.tsx";
 import { deploymentEffect, pendingText, placesUsing } from "../forms/secrets/secret-text.ts";
 import { useSecrets } from "../forms/secrets/use-secrets.ts";
 import { draftPath } from "../paths.ts";
-import { ConfirmButton } from "./confirm-button.tsx";
 
 const keyOf = ({ cluster, name }: SecretView): string => `${cluster ?? ""}/${name}`;
 const scopeText = ({ cluster }: SecretView): string => cluster ?? "Whole fleet";
@@ -34,7 +33,7 @@ export function SecretList() {
   const list = useSecrets();
   const deployed = useFileData(useFleetFile().data?.yaml);
   const draft = useFileData(useDraft().draft?.yaml);
-  const remove = useMutation(useTRPC().secrets.remove.mutationOptions({ onSettled: () => list.refetch() }));
+  const client = useTRPCClient();
   const [editing, setEditing] = useState<SecretView | "new" | null>(null);
   const close = () => setEditing(null);
   const columns: Column<SecretView>[] = [
@@ -63,21 +62,21 @@ export function SecretList() {
           <Button variant="quiet" size="sm" onClick={() => setEditing(secret)}>
             Replace value
           </Button>
-          {secret.usedBy.length > 0 ? (
-            <Button
-              variant="quiet"
-              size="sm"
-              blockedBy="It is deployed. Remove its uses and apply that first."
-            >
-              Remove
-            </Button>
-          ) : (
-            <ConfirmButton
-              label="Remove"
-              name={secret.name}
-              onConfirm={() => remove.mutate({ name: secret.name, cluster: secret.cluster })}
-            />
-          )}
+          <ConfirmButton
+            label="Remove"
+            title={`Remove secret ${secret.name}`}
+            effect="Its value is deleted, and cannot be recovered."
+            args={[
+              "secrets",
+              "remove",
+              secret.name,
+              ...(secret.cluster ? ["--cluster", secret.cluster] : []),
+            ]}
+            blockedBy={
+              secret.usedBy.length > 0 ? "It is deployed. Remove its uses and apply that first." : null
+            }
+            onConfirm={() => client.secrets.remove.mutate({ name: secret.name, cluster: secret.cluster })}
+          />
         </>
       ),
     },
@@ -101,7 +100,7 @@ export function SecretList() {
           {deploymentEffect}
         </Notice>
       ) : null}
-      <ErrorNotice error={remove.error ?? list.error} />
+      <ErrorNotice error={list.error} />
       {list.isPending ? (
         <LoadingSkeleton />
       ) : (

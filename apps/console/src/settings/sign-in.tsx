@@ -5,21 +5,20 @@ import { Notice } from "@bulkhead/ui/notice.tsx";
 import { LoadingSkeleton } from "@bulkhead/ui/page.tsx";
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { useState } from "react";
+import { ConfirmButton } from "../actions/confirm-button.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
-import { useTRPC } from "../api/trpc.ts";
-import { ConfirmButton } from "./confirm-button.tsx";
+import { useTRPC, useTRPCClient } from "../api/trpc.ts";
 import { ProviderDialog } from "./provider-dialog.tsx";
 import { SegmentedControl } from "./segmented-control.tsx";
 
 const rules = factorRules.map((value) => ({ value, label: value }));
 
 export function SignIn() {
-  const trpc = useTRPC();
+  const [trpc, client] = [useTRPC(), useTRPCClient()];
   const queries = useQueryClient();
   const onSuccess = () => void queries.invalidateQueries();
   const { data, error } = useQuery(trpc.signIn.settings.queryOptions());
   const requireFactor = useMutation(trpc.signIn.requireFactor.mutationOptions({ onSuccess }));
-  const remove = useMutation(trpc.signIn.removeProvider.mutationOptions({ onSuccess }));
   const [isOpen, setOpen] = useState(false);
   const [warning, setWarning] = useState<string | null>(null);
   if (!data) return error ? <ErrorNotice error={error} /> : <LoadingSkeleton />;
@@ -48,8 +47,10 @@ export function SignIn() {
             {provider ? (
               <ConfirmButton
                 label="Disconnect"
-                name="all of its users lose access"
-                onConfirm={() => remove.mutate()}
+                title="Disconnect single sign-on"
+                effect={`All users of ${provider.name} lose access. Its settings and client secret are deleted.`}
+                args={["users", "sso", "remove"]}
+                onConfirm={() => client.signIn.removeProvider.mutate()}
               />
             ) : null}
           </div>
@@ -59,7 +60,7 @@ export function SignIn() {
         </div>
       </div>
       {warning ? <Notice role="warn" title={warning} live /> : null}
-      <ErrorNotice error={requireFactor.error ?? remove.error} />
+      <ErrorNotice error={requireFactor.error} />
       {isOpen ? <ProviderDialog {...data} onClose={close} /> : null}
     </div>
   );

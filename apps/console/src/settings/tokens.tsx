@@ -7,24 +7,20 @@ import { SelectField, TextField } from "@bulkhead/ui/field.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { LoadingSkeleton } from "@bulkhead/ui/page.tsx";
 import { TimeAgo, useNow } from "@bulkhead/ui/time-ago.tsx";
-import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
+import { useMutation, useQuery } from "@tanstack/react-query";
 import { type FormEvent, useState } from "react";
+import { ConfirmButton } from "../actions/confirm-button.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
-import { type Inputs, type Outputs, useTRPC } from "../api/trpc.ts";
+import { type Inputs, type Outputs, useTRPC, useTRPCClient } from "../api/trpc.ts";
 import { ClustersField } from "./clusters-field.tsx";
-import { ConfirmButton } from "./confirm-button.tsx";
 import { RoleField } from "./role-field.tsx";
 
 type Token = Outputs["tokens"]["list"][number];
 
 export function Tokens() {
-  const trpc = useTRPC();
-  const queries = useQueryClient();
-  // Revoking a token also revokes the links that were issued with it.
-  const refresh = () => void queries.invalidateQueries();
+  const [trpc, client] = [useTRPC(), useTRPCClient()];
   const list = useQuery(trpc.tokens.list.queryOptions());
-  const create = useMutation(trpc.tokens.create.mutationOptions({ onSuccess: refresh }));
-  const revoke = useMutation(trpc.tokens.revoke.mutationOptions({ onSuccess: refresh }));
+  const create = useMutation(trpc.tokens.create.mutationOptions({ onSuccess: () => void list.refetch() }));
   const columns: Column<Token>[] = [
     {
       header: "Name",
@@ -53,13 +49,22 @@ export function Tokens() {
       header: "",
       align: "right",
       cell: (token) => (
-        <ConfirmButton label="Revoke" name={token.name} onConfirm={() => revoke.mutate({ id: token.id })} />
+        <ConfirmButton
+          label="Revoke"
+          title={`Revoke API token ${token.name}`}
+          effect="Every script and command line that uses this token loses access."
+          args={["credentials", "revoke", token.id]}
+          onConfirm={() => client.tokens.revoke.mutate({ id: token.id })}
+        />
       ),
     },
   ];
   return (
     <div className="grid gap-4">
-      <NewTokenForm busy={create.isPending} onCreate={create.mutate} />
+      <NewTokenForm
+        busy={create.isPending}
+        onCreate={(input, onSuccess) => create.mutate(input, { onSuccess })}
+      />
       {create.data ? (
         <Notice role="ok" title="Copy this token now. It won't be shown again." live>
           <CopyBlock label="API token" text={create.data.token} className="mt-2" />
@@ -69,7 +74,7 @@ export function Tokens() {
           </p>
         </Notice>
       ) : null}
-      <ErrorNotice error={create.error ?? revoke.error ?? list.error} />
+      <ErrorNotice error={create.error ?? list.error} />
       {list.isPending ? (
         <LoadingSkeleton />
       ) : (
@@ -103,7 +108,7 @@ function NewTokenForm({
   onCreate,
 }: {
   busy: boolean;
-  onCreate: (input: Inputs["tokens"]["create"]) => void;
+  onCreate: (input: Inputs["tokens"]["create"], onSuccess: () => void) => void;
 }) {
   const [name, setName] = useState("");
   const [role, setRole] = useState<RoleId>("viewer");
@@ -112,8 +117,9 @@ function NewTokenForm({
   const submit = (event: FormEvent) => {
     event.preventDefault();
     if (name.trim() === "") return;
-    onCreate({ name: name.trim(), role, clusters, days: expiryOptions[end]?.days ?? null });
-    setName("");
+    onCreate({ name: name.trim(), role, clusters, days: expiryOptions[end]?.days ?? null }, () =>
+      setName(""),
+    );
   };
   return (
     <form onSubmit={submit} className="flex flex-wrap items-end gap-x-4 gap-y-2">

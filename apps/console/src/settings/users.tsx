@@ -1,18 +1,19 @@
 /** User management: invitations, roles, password resets and revoking access. */
+import { plural } from "@bulkhead/core/format";
 import { clustersText, type RoleId, roles } from "@bulkhead/core/people";
 import { Button } from "@bulkhead/ui/button.tsx";
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";
 import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
-import { TextField } from "@bulkhead/ui/field.tsx";
+import { SelectField, TextField } from "@bulkhead/ui/field.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { LoadingSkeleton } from "@bulkhead/ui/page.tsx";
 import { TimeAgo } from "@bulkhead/ui/time-ago.tsx";
 import { useMutation, useQuery, useQueryClient } from "@tanstack/react-query";
 import { type FormEvent, useState } from "react";
+import { ConfirmButton } from "../actions/confirm-button.tsx";
 import { ErrorNotice } from "../api/error-notice.tsx";
-import { type Inputs, type Outputs, useTRPC } from "../api/trpc.ts";
+import { type Inputs, type Outputs, useTRPC, useTRPCClient } from "../api/trpc.ts";
 import { ClustersField } from "./clusters-field.tsx";
-import { ConfirmButton } from "./confirm-button.tsx";
 import { RoleField } from "./role-field.tsx";
 
 type User = Outputs["people"]["list"][number];
@@ -23,17 +24,16 @@ function signInMethodsText({ isBlocked, isSuspended, signsInBy }: User): string 
 }
 
 export function Users() {
-  const trpc = useTRPC();
+  const [trpc, client] = [useTRPC(), useTRPCClient()];
   const queries = useQueryClient();
-  // Refresh everything: removing a user revokes their tokens, and the current user's role may have changed.
+  // Refresh everything, because the current user's role may have changed.
   const onSuccess = () => void queries.invalidateQueries();
   const list = useQuery(trpc.people.list.queryOptions());
   const invite = useMutation(trpc.people.invite.mutationOptions({ onSuccess }));
   const reset = useMutation(trpc.people.resetPassword.mutationOptions({ onSuccess }));
   const setRole = useMutation(trpc.people.setRole.mutationOptions({ onSuccess }));
-  const end = useMutation(trpc.people.end.mutationOptions({ onSuccess }));
-  const resetFactors = useMutation(trpc.people.resetFactors.mutationOptions({ onSuccess }));
   const unblock = useMutation(trpc.people.unblock.mutationOptions({ onSuccess }));
+  const [latest] = [invite, reset, setRole, unblock].sort((a, b) => b.submittedAt - a.submittedAt);
   const columns: Column<User>[] = [
     {
       header: "Name",
@@ -96,8 +96,10 @@ export function Users() {
             {signsInBy.length > 1 ? (
               <ConfirmButton
                 label="Reset second factor"
-                name={name ?? email}
-                onConfirm={() => resetFactors.mutate({ email })}
+                title={`Reset the second factor of ${name ?? email}`}
+                effect={`The passkeys and the authenticator app of ${email} are removed. The password alone works until a new factor is set up.`}
+                args={["users", "reset-second-factor", email]}
+                onConfirm={() => client.people.resetFactors.mutate({ email })}
               />
             ) : null}
             {signsInBy.includes("password") ? (
@@ -107,8 +109,14 @@ export function Users() {
             ) : null}
             <ConfirmButton
               label={invitedUntil === null ? "Revoke access" : "Revoke invitation"}
-              name={name ?? email}
-              onConfirm={() => end.mutate({ email })}
+              title={`Revoke the ${invitedUntil === null ? "access" : "invitation"} of ${name ?? email}`}
+              effect={
+                invitedUntil === null
+                  ? `${email} is signed out, and loses access. Their API tokens and unused links stop working.`
+                  : `The link for ${email} stops working.`
+              }
+              args={["users", "end", email]}
+              onConfirm={() => client.people.end.mutate({ email })}
             />
           </span>
         ),
@@ -116,20 +124,13 @@ export function Users() {
   ];
   return (
     <div className="grid gap-4">
-      <InviteForm busy={invite.isPending} onInvite={invite.mutate} />
+      <InviteForm
+        busy={invite.isPending}
+        onInvite={(input, onSuccess) => invite.mutate(input, { onSuccess })}
+      />
       <LinkNotice title={`Send this link to ${invite.variables?.email}`} link={invite.data} />
       <LinkNotice title={`Send this password reset link to ${reset.variables?.email}`} link={reset.data} />
-      <ErrorNotice
-        error={
-          invite.error ??
-          reset.error ??
-          resetFactors.error ??
-          unblock.error ??
-          setRole.error ??
-          end.error ??
-          list.error
-        }
-      />
+      <ErrorNotice error={latest?.error ?? list.error} />
       {list.isPending ? (
         <LoadingSkeleton />
       ) : (
@@ -163,15 +164,15 @@ function InviteForm({
   onInvite,
 }: {
   busy: boolean;
-  onInvite: (input: Inputs["people"]["invite"]) => void;
+  onInvite: (input: Inputs["people"]["invite"], onSuccess: () => void) => void;
 }) {
   const [email, setEmail] = useState("");
   const [role, setRole] = useState<RoleId>("viewer");
   const [clusters, setClusters] = useState<string[] | null>(null);
+  const [days, setDays] = useState(3);
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    onInvite({ email: email.trim(), role, clusters });
-    setEmail("");
+    onInvite({ email: email.trim(), role, clusters, days }, () => setEmail(""));
   };
   return (
     <form onSubmit={submit} className="flex flex-wrap items-end gap-x-4 gap-y-2">
@@ -186,6 +187,18 @@ function InviteForm({
       />
       <RoleField value={role} onChange={setRole} />
       <ClustersField of="the new user" value={clusters} onChange={setClusters} />
+      <SelectField
+        label="Expires"
+        className="h-9"
+        value={days}
+        onChange={({ target }) => setDays(Number(target.value))}
+      >
+        {[1, 3, 7, 30].map((choice) => (
+          <option key={choice} value={choice}>
+            in {plural(choice, "day")}
+          </option>
+        ))}
+      </SelectField>
       <Button type="submit" className="h-9" disabled={busy}>
         Invite
       </Button>

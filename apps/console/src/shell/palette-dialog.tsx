@@ -2,8 +2,9 @@
 import { roleBlockedBy } from "@bulkhead/core/people";
 import { Palette, type PaletteItem } from "@bulkhead/ui/palette.tsx";
 import { BookOpen, Plus } from "lucide-react";
-import { useMemo, useState } from "react";
+import { useContext, useMemo, useState } from "react";
 import { useMe } from "../auth/role.ts";
+import { OpenFixContext } from "../how-to-fix.tsx";
 import { useFleet } from "../live/live-provider.tsx";
 import { goTo } from "../navigation.ts";
 import {
@@ -38,15 +39,19 @@ const actions = {
 };
 
 const actionWords: Record<string, string> = {
-  "New service": "add site database",
+  "New deployment": "plan apply export fleet file yaml",
+  "Adopt a pair": "import cib pacemaker",
+  "New service": "init add site database",
   "Enroll a machine": "add host node web server",
 };
 
 const pageWords: Partial<Record<PageId, string>> = {
-  services: "load balancing failover clusters pairs diagnostics",
+  services: "load balancing failover clusters pairs diagnostics availability",
   machines: "nodes hosts",
   incidents: "alerts problems",
-  changes: "deployments patch runs maintenance drills jobs",
+  changes: "deployments patch runs maintenance drills jobs revisions undo",
+  overview: "status",
+  readiness: "doctor risks",
 };
 
 const pageEntries: Entry[] = [
@@ -86,12 +91,14 @@ function SearchDialog(props: { onCommand: (command: PendingCommand) => void; onC
   const { onCommand, onClose } = props;
   const fleet = useFleet();
   const me = useMe();
+  const openFix = useContext(OpenFixContext);
   const [query, setQuery] = useState("");
   const entries = useMemo(() => [...pageEntries, ...(fleet ? fleetEntries(fleet) : [])], [fleet]);
   const choose = ({ target }: Entry) => {
-    if (typeof target !== "string") return onCommand(target());
+    if (typeof target === "function") return onCommand(target());
     onClose();
-    if (target === manualPath) window.open(target);
+    if (typeof target !== "string") openFix(target);
+    else if (target === manualPath) window.open(target);
     else goTo(target);
   };
   const items = search(entries, query).map(

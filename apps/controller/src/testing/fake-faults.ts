@@ -63,6 +63,7 @@ const faults: Record<string, Fault> = {
   "with-history": { refusing: hosts, hasHistory: true, failover },
   "one-server-stopped": { refusing: ["web-2"] },
   "default-server-stopped": { refusing: ["web-1"] },
+  "last-host": { refusing: ["web-2", "web-3"] },
   "host-lost": { poweredOff: "web-3" },
   "host-stopped": { stopped: "web-2" },
   "failed-over": {

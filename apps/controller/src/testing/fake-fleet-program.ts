@@ -1,6 +1,7 @@
 /**
  * Enrolls fake agents in the controller at BULKHEAD_URL, and deploys the lab's fleet file to them, for browser tests without a lab.
- * It then prints one line, and exits when its input closes. A request for `/FAULT` on `fake-fleet.sock` makes them report that fault.
+ * It then prints one line, and exits when its input closes. A request for `/FAULT` on `fake-fleet.sock` makes them report that fault,
+ * and `/replicated` gives the pair a replicated database.
  */
 
 import { once } from "node:events";
@@ -10,6 +11,7 @@ import { join } from "node:path";
 import type { MachineReport } from "@bulkhead/core/doctor";
 import type { Prediction } from "@bulkhead/core/mscs";
 import type { Visit } from "@bulkhead/core/proposal";
+import { FakePair } from "../features/postgresql/testing/fake-pair.ts";
 import { FakeAgent } from "./fake-agent.ts";
 import { failOnWrongProbe, reportFault } from "./fake-faults.ts";
 import { addressOf, nodeNames } from "./fleet-file.ts";
@@ -103,11 +105,29 @@ async function enroll(name: string): Promise<FakeAgent> {
   return agent;
 }
 
+async function deploy(yaml: string): Promise<void> {
+  const { id, hash } = await post<{ id: string; hash: string }>("plans.create", { yaml });
+  await post("deployments.start", { planId: id, hash, confirm: true });
+}
+
+/** Replaces the pair's groups with a replicated database that has a backup, for the rest of the run. */
+async function replicate(): Promise<void> {
+  const nodes = agents.filter(({ name }) => name.startsWith("db-"));
+  new FakePair(nodes).backupAt = Date.parse("2026-02-28T02:30:00Z");
+  await post("secrets.set", { name: "backup-key", cluster: "data", value: "a key for fake backups only" });
+  await deploy(`${yaml.slice(0, yaml.indexOf("    groups:"))}    groups:
+      sql:
+        resources:
+          ip: { type: ipAddress, address: 10.77.0.50/24 }
+          db: { type: replicatedPostgresql, dependsOn: [ip] }
+        backup: { machine: witness-1, encryptionKey: "\${secret:backup-key}" }
+`);
+}
+
 const agents = await Promise.all(nodeNames.map(enroll));
 await reportFault(agents, "none");
 const yaml = readFileSync(join(import.meta.dirname, "../../../lab/fleet.yaml"), "utf8");
-const { id, hash } = await post<{ id: string; hash: string }>("plans.create", { yaml });
-await post("deployments.start", { planId: id, hash });
+await deploy(yaml);
 await waitFor(() =>
   must(
     agents.every(({ generation }) => generation > 0),
@@ -115,7 +135,7 @@ await waitFor(() =>
   ),
 );
 const control = createServer(({ url = "" }, response) => {
-  void reportFault(agents, url.slice(1)).then(() => response.end());
+  void (url === "/replicated" ? replicate() : reportFault(agents, url.slice(1))).then(() => response.end());
 });
 await once(control.listen(join(data, "fake-fleet.sock")), "listening");
 console.log("deployed");

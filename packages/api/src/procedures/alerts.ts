@@ -13,16 +13,22 @@ const contactInput = named.extend({
   /** The lowest severity that triggers a notification. */
   least: z.enum(["warn", "error"]).default("warn"),
   settings: z.record(z.string().max(100), z.string().max(100_000)),
+  replace: z.boolean().optional(),
 });
 
 export const alerts = router({
   /** Lists contact points with their delivery status. */
   contacts: needs("sendAlerts", "fleet").query(({ ctx }) => ctx.contacts.list()),
 
-  /** Creates or updates a contact point. Omitted secrets are kept. */
+  /**
+   * Creates a contact point, or updates the one with the same name, kind and destination. 409 if another one has the name, unless `replace`
+   * is true. With `replace: false`, the name must be new. Omitted secrets are kept, but a new server needs each again, or an empty string.
+   */
   setContact: needs("sendAlerts", "fleet")
     .input(contactInput)
-    .mutation(async ({ ctx, input }) => unwrap(await ctx.contacts.set(ctx.actor, input))),
+    .mutation(async ({ ctx, input: { replace, ...contact } }) =>
+      unwrap(await ctx.contacts.set(ctx.actor, contact, replace)),
+    ),
 
   removeContact: needs("sendAlerts", "fleet")
     .input(named)

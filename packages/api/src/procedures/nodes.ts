@@ -119,7 +119,7 @@ export const nodes = router({
       z
         .strictObject({
           names: z.array(nameInput).max(surveyedMax),
-          address: z.union([z.ipv4(), z.ipv6()]).nullable().default(null),
+          address: z.union([z.ipv4(), z.ipv6()], "Enter an IP address.").nullable().default(null),
           url: siteUrl.optional(),
         })
         .refine(({ address, url }) => url === undefined || address !== null, {

@@ -9,7 +9,7 @@ import { unwrap } from "./http-errors.ts";
 const line = z
   .string()
   .trim()
-  .min(1, "This field is required.")
+  .min(1)
   .max(1000)
   .regex(/^\P{C}*$/u, "Enter a single line.");
 

@@ -2,6 +2,7 @@
 import {
   createRefusal,
   defineMessages,
+  inSentence,
   isLoopbackHost,
   type Message,
   maskUrl,
@@ -32,18 +33,54 @@ export function withStoredSecrets(contact: Contact, before: Contact | null): Con
   const settings = Object.fromEntries(written.map(([name, value]) => [name, value.trim()]));
   const { secret } = settings;
   if (secret !== undefined) settings["secret"] = storedSigningSecret(secret, before?.settings["secret"]);
-  const fields = fieldsOf(contact.kind);
-  const isSameServer =
-    before?.kind === contact.kind &&
-    fields.every(
-      ({ isServer, isSecret, name }) => !isServer || isSecret || before.settings[name] === settings[name],
-    );
-  const kept = fields.flatMap(({ name, isSecret }) => {
+  const isSameServer = before?.kind === contact.kind && !changesServer(contact, before.settings);
+  const kept = fieldsOf(contact.kind).flatMap(({ name, isSecret }) => {
     const value = isSecret && isSameServer ? before?.settings[name] : undefined;
     return value === undefined ? [] : [[name, value] as const];
   });
   return { ...contact, settings: { ...Object.fromEntries(kept), ...settings } };
 }
+
+/** A secret address that is left empty is unchanged. */
+export function changesServer(
+  { kind, settings }: Pick<Contact, "kind" | "settings">,
+  before: ContactSettings,
+): boolean {
+  return fieldsOf(kind).some(({ name, isServer, isSecret }) => {
+    const value = settings[name]?.trim() ?? "";
+    return isServer && value !== before[name] && !(isSecret && value === "");
+  });
+}
+
+/**
+ * Refuses to lose a part of `before`, which has the same name. With `replace` undefined, a contact point of the same kind and
+ * destination is an update. A secret that is given as empty is meant to be dropped.
+ */
+export function refuseOverwrite(written: Contact, before: Contact, replace: boolean | undefined): Refusal[] {
+  const isSameKind = written.kind === before.kind;
+  const isMoved = isSameKind && changesServer(written, before.settings);
+  const hasSameRecipients = withStoredSecrets(written, before).settings["to"] === before.settings["to"];
+  if (!(replace ?? (isSameKind && !isMoved && hasSameRecipients)))
+    return [createRefusal("B-contact-exists", [], render(overwrite("exists", before.name)))];
+  const isLost = ({ name, isSecret }: ContactField): boolean =>
+    isMoved && isSecret === true && name in before.settings && !(name in written.settings);
+  return fieldsOf(before.kind)
+    .filter(isLost)
+    .map((field) => createRefusal("B-contact", [], render(overwrite("secret-lost", field))));
+}
+
+const overwrite = defineMessages({
+  exists: (name: string) => ({
+    message: `Contact point ${name} already exists`,
+    reason: "Adding this one would replace its settings.",
+    fix: "Choose another name. To change the existing contact point, edit it in the console, or add --replace.",
+  }),
+  "secret-lost": ({ name, title }: ContactField) => ({
+    message: `The new server needs the ${inSentence(title)} again`,
+    reason: "A stored secret is never sent to another server.",
+    fix: `Pass it again. To continue without it, pass an empty value, as with --${name}-file /dev/null.`,
+  }),
+});
 
 type SettingError = Message<Pick<RefusalText, "message" | "fix">>;
 

@@ -9,6 +9,7 @@ import {
   nextNotification,
   notificationId,
   refuseContact,
+  refuseOverwrite,
   reportedOutages,
   type SentNotification,
   severityOf,
@@ -165,4 +166,18 @@ it("keeps a secret only if the server is unchanged, and never logs it", () => {
   expect(moved.settings).not.toHaveProperty("password");
   const { from, to } = contactChange(mail, { ...mail, settings: { ...mail.settings, password: "anders" } });
   expect([from, to]).toMatchObject([{ password: "a secret" }, { password: "a new secret" }]);
+});
+
+it("treats a new secret address as another server", () => {
+  const watch = (settings: Contact["settings"]): Contact => ({ ...mail, kind: "deadman", settings });
+  const before = watch({ to: "https://example.org/a", bearer: "t" });
+  const rulesOf = (contact: Contact, replace?: boolean) =>
+    refuseOverwrite(contact, before, replace).map(({ rule }) => rule);
+  expect(rulesOf(watch({ to: "" }))).toEqual([]);
+  expect(rulesOf(before, false)).toEqual(["B-contact-exists"]);
+  expect(rulesOf(watch({ to: "https://example.org/b" }))).toEqual(["B-contact-exists"]);
+  expect(rulesOf(watch({ to: "https://example.org/b" }), true)).toEqual(["B-contact"]);
+  expect(
+    withStoredSecrets(watch({ to: "https://example.org/b", bearer: "" }), before).settings,
+  ).not.toHaveProperty("bearer");
 });

@@ -7,7 +7,7 @@ export interface ContactField extends Field {
   fallback: string | null;
   /** The value is never shown or logged. */
   isSecret?: true;
-  /** The field identifies the server. If it changes, the stored secrets are discarded. */
+  /** The field identifies the server. If it changes, the secrets must be entered again. */
   isServer?: true;
   /** The value has several lines, like a PEM file. */
   isLong?: true;

@@ -4,7 +4,6 @@ import { fixBy } from "../fixes/fix.ts";
 import {
   createRefusal,
   defineMessages,
-  formatList,
   type Message,
   type Refusal,
   type RefusalText,
@@ -13,7 +12,7 @@ import {
   withPeriod,
 } from "../fleet/index.ts";
 import { groupsStoppedByDrain, possibleOwnersOf, postgresResources } from "../mscs/index.ts";
-import { type Service, serviceSentence } from "../services/index.ts";
+import { lastHost, type Service, serviceSentence } from "../services/index.ts";
 import { groupsOn, type Machine, type PairState, type PatchFleet, pairsOf, servicesOf } from "./fleet.ts";
 import { keepalivedObstacle } from "./keepalived.ts";
 import type { PatchSettings } from "./request.ts";
@@ -53,11 +52,6 @@ const say = defineMessages({
     reason: "It does not run the cluster's policy yet.",
     fix: "Finish the deployment first.",
   }),
-  "last-serving": ({ name, clusters, peers }: Machine) => ({
-    message: `${name} is the last serving host of ${clusters[0]}`,
-    reason: "Without it, no host would answer clients.",
-    fix: peers.length === 0 ? "Add a second host to the cluster." : "Start or repair another host first.",
-  }),
   unsettled: (service: Service, { node, detail }: Service["nodes"][number]) => ({
     message: `The hosts have not settled who serves ${service.id}`,
     reason: detail === null ? serviceSentence(service) : `${node}: ${detail}.`,
@@ -69,13 +63,6 @@ const say = defineMessages({
     reason: "Nothing checks the rule, so an update that breaks it would go unnoticed.",
     fix: "Add a probe to the rule.",
   }),
-  "last-healthy": (host: string, { id, isWorker }: Service, others: Message[]) => ({
-    message: `${host} is the last healthy host of ${id}`,
-    reason: `Without it, ${isWorker ? "the worker would stop" : "new clients would fail"} (${formatList(others.map(render))}).`,
-    fix: "Start or repair another host first.",
-  }),
-  "host-state": (host: string, detail: string | null, job?: string) =>
-    `${host}: ${job ? `part of ${job}` : detail}`,
   holding: (node: string, cluster: string) => ({
     message: `${node} is paused, but keeps its groups`,
     reason: "That pause could not be restored afterward.",
@@ -213,10 +200,11 @@ function roleObstacle(fleet: PatchFleet, machine: Machine): Obstacle {
 }
 
 function hostObstacle(fleet: PatchFleet, machine: Machine): Obstacle {
-  const { name, standing, peers } = machine;
+  const { name, standing, peers, clusters } = machine;
   if (standing === "unknown") return say("not-joined", machine);
   if (standing !== "serving") return null;
-  if (!peers.some((peer) => fleet.machine(peer)?.standing === "serving")) return say("last-serving", machine);
+  if (!peers.some((peer) => fleet.machine(peer)?.standing === "serving"))
+    return lastHost("last-serving", name, clusters.join(), peers.length > 0);
   return first(servicesOf(fleet, machine).map((service) => ruleObstacle(service, name, fleet.taken)));
 }
 
@@ -231,8 +219,8 @@ function ruleObstacle(service: Service, host: string, taken?: PatchFleet["taken"
   if (has("works") || (own.health === "fails" && (own.share === 0 || has("fails")))) return null;
   if (has("unchecked")) return say("others-unchecked", service.id);
   const others = service.nodes.filter((one) => one !== own);
-  const states = others.map(({ node, detail }) => say("host-state", node, detail, taken?.get(node)));
-  return say("last-healthy", host, service, states);
+  const states = others.map(({ node, detail }) => lastHost("host-state", node, detail, taken?.get(node)));
+  return lastHost("last-healthy", host, service, states);
 }
 
 function pairObstacle(fleet: PatchFleet, machine: Machine, pair: PairState): Obstacle {

@@ -69,9 +69,9 @@ export function defaultDurationMs(machines: number): number {
 }
 
 /** For example "2026-12-27 02:00 GMT+1". The default time zone is the local one. */
-export function zonedTime(at: number, timeZone?: string): string {
+export function zonedTime(at: number, timeZone?: string, timeStyle: "short" | "medium" = "short"): string {
   const date = new Date(at);
-  const time = date.toLocaleString("sv-SE", { timeZone, dateStyle: "short", timeStyle: "short" });
+  const time = date.toLocaleString("sv-SE", { timeZone, dateStyle: "short", timeStyle });
   const parts = new Intl.DateTimeFormat("en", { timeZone, timeZoneName: "short" }).formatToParts(date);
   return `${time} ${parts.find(({ type }) => type === "timeZoneName")?.value}`;
 }

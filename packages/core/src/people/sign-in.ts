@@ -45,6 +45,9 @@ const problems: Record<string, string> = {
   INVALID_EMAIL: "Incorrect email or password.",
   INVALID_EMAIL_OR_PASSWORD: "Incorrect email or password.",
   INVALID_PASSWORD: "Incorrect password.",
+  PASSWORD_TOO_SHORT: "Use at least 12 characters.",
+  PASSWORD_TOO_LONG: "A password has at most 128 characters.",
+  VALIDATION_ERROR: "A field is empty or invalid. Check what you have entered.",
   INVALID_CODE:
     "Incorrect code. If the next one also fails, check the clocks on your device and on the controller.",
   INVALID_BACKUP_CODE:

@@ -3,7 +3,7 @@ export const ownWords: string = `
 PgBouncer
 PostgreSQL
 abandon able about above absent absolute
-accept acceptable acceptance accepted accepting accepts access accessible accompany according account accounts accurate acknowledge acknowledged acknowledges acks acls action actions active activity actor acts
+accept acceptable acceptance accepted accepting accepts access accessible accident accompany according account accounts accurate acknowledge acknowledged acknowledges acks acls action actions active activity actor acts
 added adding addr address addresses adds adjacent adjust admin administered administrative administrator admins admit admits admitted adopt adopted adopting adoption adopts advanced advertisement advice advised advisory
 affect affected affects afffile affinity after afterward afterwards
 again against agent agents agree agreed
@@ -208,7 +208,7 @@ uevent
 umask umount
 unable unaccent unaccepted uname unanswered unasked unassigned unattended unavailable unblock unblocked unchanged unchecked unclean unclear unconfigured unconfirmed uncordon undecided undefined under underlying underscore underscores understand undo undoes undoing undone undrain unencrypted unescape unexpected unexpectedly unfence unfenced unfencing unfinished unhandled unhealthy unheard unicast unidentified unified unimplemented uninstall uninstalled uniq unique unit units unix unjudged unknown unless unlike unlisted unlogged unmanaged unmark unmask unmatched unmount unmounted unnoticed unowned unpause unplugged unprobed unpromoted unprotected unproven unquoted unreachable unreached unreadable unready unreliable unreported unresolved unsafe unscoped unseen unsettled unstandby unsupported unsure untested until untouched untracked untried untrusted unusable unused unverified
 update updated updates updating upgrade upgraded upper upstream uptime
-usable usage used usename user useradd usermod username users uses using usual
+usable usage used usename user useradd usermod username users uses using ustar usual
 uthreshold utilization
 valid validate validated validation validations value values variable variables variants
 verb verbatim verbose verdict verifiable verification verified verifies verify versa version versions vertical

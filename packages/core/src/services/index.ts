@@ -6,6 +6,7 @@
 export { groupIdentity, judgeGroup, type PairEvidence } from "./group.ts";
 export { type HostEvidence, judgeChange, judgeHost } from "./host.ts";
 export { hostCauses } from "./host-details.ts";
+export { lastHost, refuseMovingClients } from "./last-host.ts";
 export { failedMoves, isUndone, movesGroups, type Placement, placementsOf, undoText } from "./moves.ts";
 export { renderNode } from "./nodes.ts";
 export {

@@ -53,12 +53,16 @@ function ifStranded(
   hosts: readonly ServiceNode[],
   nodes: readonly string[],
 ): StrandedService[] {
-  const leaving = hosts.filter(({ node, health }) => nodes.includes(node) && health !== "off");
+  if (!isStrandedWithout(hosts, nodes)) return [];
   const others = hosts.filter(({ node }) => !nodes.includes(node));
+  return [{ name, warning: render(say("stranded", serviceId(cluster, name), others)) }];
+}
+
+export function isStrandedWithout(hosts: readonly ServiceNode[], nodes: readonly string[]): boolean {
+  const leaving = hosts.filter(({ node, health }) => nodes.includes(node) && health !== "off");
   // A host that fails its probe counts while it has clients, because the probe may be wrong.
   const isLoss = leaving.some(({ health, share }) => share > 0 || (health !== "fails" && health !== "lost"));
-  if (!isLoss || others.some(canServe)) return [];
-  return [{ name, warning: render(say("stranded", serviceId(cluster, name), others)) }];
+  return isLoss && !hosts.some((host) => !nodes.includes(host.node) && canServe(host));
 }
 
 /** One host's view of its cluster, without the controller. It has no evidence about a standby's probe. */

@@ -183,6 +183,11 @@ export function deploymentReads(client: Client) {
         where plan."yaml" = ${cleanText(yaml)} order by deployment."startedAt" desc limit 1`;
       return row?.id ?? null;
     },
+    /** The ID of the deployed plan with this hash. */
+    async planIdWithHash(planHash: string): Promise<string | null> {
+      const row = await client.deployment.findFirst({ where: { planHash }, select: { planId: true } });
+      return row?.planId ?? null;
+    },
     /** Each distinct configuration that a cluster or pair had in the newest `limit` deployments. */
     async recentClusters(limit: number): Promise<(WlbsIntent | MscsIntent)[]> {
       const rows = await client.$queryRaw<{ text: string }[]>`

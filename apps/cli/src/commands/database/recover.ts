@@ -1,6 +1,6 @@
 /** `bulkhead database restore` and `cutover`, which say what is at stake before they start. */
 
-import { bytes } from "@bulkhead/core/format";
+import { bytes, utcSecond } from "@bulkhead/core/format";
 import { timeText } from "../../output.ts";
 import type { Session } from "../../session.ts";
 import { type Database, idOf, targetOf } from "./find.ts";
@@ -14,7 +14,8 @@ export async function restore(
   const { databases } = session.api();
   const request = { ...targetOf(database), at, ...(backup !== null && { backup }) };
   const plan = await databases.planRestore.mutate(request);
-  const point = at === null ? "the end of its archive" : `${timeText(at)} local time`;
+  const inUtc = at === null || new Date(at).getTimezoneOffset() === 0 ? "" : ` (${utcSecond(at)})`;
+  const point = at === null ? "the end of its archive" : `${timeText(at)} local time${inUtc}`;
   await confirmLoss(yes, [
     `This restores ${idOf(database)} to ${point}, from the backup of ${timeText(plan.backupAt)} (${bytes(plan.bytes)}).`,
     ...plan.consequences.map((line) => `- ${line}`),

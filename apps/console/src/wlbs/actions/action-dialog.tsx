@@ -69,6 +69,7 @@ function ActionBody({ action, cluster, onClose }: ActionDialogProps & { action: 
     <ActionForm
       lines={deadlineS === null ? lines : [deadlineEffect(deadlineS), ...lines]}
       typed={action.typed}
+      obstacle={action.obstacle?.(services) ?? null}
       shell={`${wlbsCommandLine(order)}${order.confirm ? " --yes" : ""}`}
       button={action.button}
       waiting="Waiting for response"

@@ -1,4 +1,5 @@
 /** An action on hosts or port rules: the command to send and the content of its confirmation dialog. */
+import type { Service } from "@bulkhead/core/services";
 import type { Effect } from "../../actions/effect.ts";
 import type { Inputs } from "../../api/trpc.ts";
 
@@ -15,4 +16,6 @@ export interface Action {
   hasDeadline: boolean;
   /** The name to type for confirmation if no host would be left serving, or null if a click is enough. */
   typed: string | null;
+  /** Why it must not be sent, given the current state of the services. */
+  obstacle?: (services: readonly Service[]) => string | null;
 }

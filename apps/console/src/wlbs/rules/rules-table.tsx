@@ -75,6 +75,7 @@ const columns: Column<Row>[] = [
   },
   {
     header: "Filtering",
+    className: "md:min-w-28",
     value: ({ rule }) => rule.mode,
     cell: ({ cluster, rule }) => (
       <TwoLines first={modeText[rule.mode]} second={sharingText(rule, hostNameLookup(cluster))} />

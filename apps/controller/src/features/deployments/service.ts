@@ -54,7 +54,10 @@ export function plansService({ db, applier }: DeployServiceOptions): ApiContext[
     },
     async get(id) {
       const row = await db.plans.get(id);
-      return row ? await validatedView({ db, fleetCache: applier.fleetCache }, row) : null;
+      if (!row) return null;
+      const basePlanId = row.parentHash && (await db.deployments.planIdWithHash(row.parentHash));
+      const view = await validatedView({ db, fleetCache: applier.fleetCache }, row);
+      return { ...view, ...(basePlanId && { basePlanId }) };
     },
     async *list({ before }) {
       for await (const row of db.plans.list(before)) yield planView(row, applier.fleetCache);

@@ -82,6 +82,39 @@ it("is failing from a failed test until a message arrives, also after a restart"
   await story.rig.mutate("alerts.removeContact", { name: "night" });
 });
 
+it("replaces another contact point, or drops a secret, only when asked to", async () => {
+  const file = join(directory, "secret");
+  writeFileSync(file, "open-sesame\n");
+  const add = (to: string, ...more: string[]) =>
+    bulkhead(["alerts", "add", "webhook", "pager", "--to", `http://127.0.0.1:9/${to}`, ...more]);
+  const stored = async () => (await story.rig.query<Outputs["alerts"]["contacts"]>("alerts.contacts")).data;
+  await add("old", "--bearer-file", file);
+  expect(await add("new")).toMatchObject({
+    code: 1,
+    err: expect.stringMatching(/already exists.*--replace/s),
+  });
+  expect(await add("new", "--replace")).toMatchObject({
+    code: 2,
+    err: expect.stringContaining("needs the bearer token again"),
+  });
+  const otherKind = { name: "pager", kind: "alertmanager", settings: { to: "http://127.0.0.1:9/old" } };
+  expect((await story.rig.mutate("alerts.setContact", otherKind)).status).toBe(409);
+  expect(await stored()).toMatchObject([
+    { kind: "webhook", settings: { to: "http://127.0.0.1:9/old" }, secrets: ["bearer"] },
+  ]);
+  expect((await add("new", "--replace", "--bearer-file", "/dev/null")).code).toBe(0);
+  expect(await stored()).toMatchObject([{ settings: { to: "http://127.0.0.1:9/new" }, secrets: [] }]);
+
+  const twins = ["a", "b"].map((path) =>
+    story.rig.mutate("alerts.setContact", {
+      name: "twin",
+      kind: "webhook",
+      settings: { to: `http://127.0.0.1:9/${path}` },
+    }),
+  );
+  expect((await Promise.all(twins)).map(({ status }) => status).sort((a, b) => a - b)).toEqual([200, 409]);
+});
+
 it.each([
   [["add", "webhook", "x", "--to", "example.org"], 2, /https:\/\/HOST\/PATH/],
   [["add", "mail", "x", "--to", "a@b"], 2, /--from/],

@@ -152,6 +152,7 @@ const accessCodes = {
   "B-known-person": "An invited person does not have an account yet.",
   "B-last-admin": "At least one admin remains.",
   "B-contact": "A contact point has all the settings that it needs to send notifications.",
+  "B-contact-exists": "A new contact point does not replace another one of the same name by accident.",
   "B-incident-notes": "An incident has at most 100 notes.",
   "B-audit-target":
     "An audit target has a URL that matches its type, and its client certificate, if any, is usable.",

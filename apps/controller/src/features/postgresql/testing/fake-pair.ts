@@ -43,6 +43,8 @@ export class FakePair {
   readonly withoutChecksums: Set<string> = new Set();
   /** pg_checksums fails with this message. */
   checksumError: string | null = null;
+  /** The time of the backup that a restore would start from. Null if there is none. */
+  backupAt: number | null = null;
   findings: PublishedFinding[] = [];
   overrides: DatabaseStatus["overrides"] = [];
   /** For example "restart db-2" and "move db-2". */
@@ -133,6 +135,24 @@ export class FakePair {
     }
     if (request.ask === "status") return ok(this.#status(agent));
     if (request.ask === "check") return ok({ findings: this.findings });
+    if (request.ask === "room") return ok({ shortage: null });
+    if (request.ask === "planRestore" && this.backupAt !== null) {
+      const backup = {
+        backup: "20260228-023000F",
+        backupAt: this.backupAt,
+        isDamaged: false,
+        bytes: 1e9,
+        expectedBytes: 1e9,
+      };
+      return ok({
+        ...backup,
+        dataDir: "/srv/sql",
+        lastCommitAt: null,
+        copyOptions: null,
+        slots: [],
+        subscriptions: [],
+      });
+    }
     if (request.ask === "create")
       return ok({ loginError: null, hasFleetCertificate: this.hasFleetCertificate });
     if (request.ask !== "restartReplica") return { code: "failed", message: "unknown" };
