@@ -29,6 +29,7 @@ export async function startWebhook(
     kind: "webhook",
     least,
     settings: { to },
+    replace: true,
   });
   must(added.status === 200, added.message);
   return { bodies, close: () => void server.close() };

@@ -83,7 +83,12 @@ async function told(): Promise<string[]> {
   await once(server, "listening");
   onTestFinished(() => void server.close());
   const to = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
-  await story.rig.mutate("alerts.setContact", { name: "duty", kind: "webhook", settings: { to } });
+  await story.rig.mutate("alerts.setContact", {
+    name: "duty",
+    kind: "webhook",
+    settings: { to },
+    replace: true,
+  });
   return lines;
 }
 
