@@ -1,4 +1,5 @@
 /** Decides which hosts of a front cluster have missed a release, and must get no clients while another host can serve them. */
+import type { WlbsStatus } from "../wlbs/index.ts";
 import type { Installed } from "./request.ts";
 
 export interface VersionedHost {
@@ -6,6 +7,8 @@ export interface VersionedHost {
   installed: Installed | undefined;
   /** A release has included or skipped it. A host that was added later has an unknown version, which may be the right one. */
   isListed: boolean;
+  /** The release in progress has passed it over. */
+  isSkipped: boolean;
   isReporting: boolean;
   /** It takes part in the cluster, according to any host's report. */
   isMember: boolean;
@@ -23,27 +26,37 @@ export interface ClusterVersions {
 const versionOf = ({ installed }: VersionedHost): string | null =>
   installed?.unfinished === null ? installed.version : null;
 
-/** Null if any version may serve. */
 function allowedVersions(
-  hosts: readonly VersionedHost[],
+  { isSkipped }: VersionedHost,
   { current, release }: ClusterVersions,
-): string[] | null {
-  if (!release) return current === null ? null : [current];
-  const members = hosts.filter(({ isMember }) => isMember);
-  // The hosts must know before the release ends, because the controller may fail right afterward.
-  const isRolledOut = members.length > 0 && members.every((host) => versionOf(host) === release.version);
-  if (isRolledOut && !release.isUndoing) return [release.version];
-  return current === null ? null : [current, release.version];
+): (string | null)[] {
+  if (!release) return [current];
+  // A skipped host is marked before the release ends, because the controller may fail right afterward.
+  if (isSkipped) return [release.isUndoing ? current : release.version];
+  return [current, release.version];
+}
+
+function isBehind(host: VersionedHost, versions: ClusterVersions): boolean {
+  const allowed = allowedVersions(host, versions);
+  // Before the first release, any version may be the right one.
+  if (allowed.includes(null)) return false;
+  // The stored version of a member may be outdated until it reports again.
+  if (host.isMember && !host.isReporting && !host.isSkipped) return host.isMarked;
+  return host.installed ? !allowed.includes(versionOf(host)) : host.isListed;
 }
 
 /** Returns their host IDs in ascending order. */
 export function hostsBehind(hosts: readonly VersionedHost[], versions: ClusterVersions): number[] {
-  const allowed = allowedVersions(hosts, versions);
-  if (allowed === null) return [];
-  const behind = hosts.filter((host) => {
-    // The stored version of a member may be outdated until it reports again.
-    if (host.isMember && !host.isReporting) return host.isMarked;
-    return host.installed ? !allowed.some((version) => version === versionOf(host)) : host.isListed;
-  });
-  return behind.map(({ hostId }) => hostId).sort((a, b) => a - b);
+  return hosts.flatMap((host) => (isBehind(host, versions) ? host.hostId : [])).sort((a, b) => a - b);
+}
+
+/** Whether every report counts these hosts as behind, and the cluster has finished moving their clients. */
+export function isKeptAway(
+  hostIds: readonly number[],
+  reports: readonly Pick<WlbsStatus, "state" | "behindHosts">[],
+): boolean {
+  return reports.every(
+    ({ state, behindHosts = [] }) =>
+      state !== "converging" && hostIds.every((id) => behindHosts.includes(id)),
+  );
 }

@@ -3,7 +3,7 @@ export { advanceRelease } from "./advance.ts";
 export { lockTimeoutMs, lockWaitText } from "./lock-waits.ts";
 export { sayRelease } from "./messages.ts";
 export { advanceMigration, refuseNextMigration } from "./migration.ts";
-export { hasStopped, hostsToUndo, type ReleaseOutcome, releaseSummary } from "./outcome.ts";
+export { hasStopped, hostsToUndo, missedHosts, type ReleaseOutcome, releaseSummary } from "./outcome.ts";
 export * from "./plan.ts";
 export * from "./request.ts";
 export { haltedStep, restartSummary, sayRestart } from "./restart.ts";

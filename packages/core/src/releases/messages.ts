@@ -83,8 +83,8 @@ export const sayRelease = defineMessages({
 
   // The result.
   released: (cluster: string, version: string) => `The version of ${cluster} is ${version}.`,
-  missed: (cluster: string, nodes: string[]) =>
-    `Skipped: ${formatList(nodes)}. To catch up later, run bulkhead release ${shellWord(cluster)}`,
+  missed: (nodes: string[]) =>
+    `Skipped: ${formatList(nodes)}. A skipped host gets no clients until it has caught up, which it does automatically.`,
   failed: () => "The release failed.",
   canceled: (by: string) => `Canceled by ${by}.`,
   untouched: () => "No host was changed.",

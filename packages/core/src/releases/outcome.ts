@@ -53,14 +53,19 @@ export function hostsToUndo({ hosts, workers, isCatchUp }: ReleaseOutcome): Host
     .toSorted((a, b) => Number(hasSucceeded(a)) - Number(hasSucceeded(b)));
 }
 
+/** The hosts that were skipped and lack the version. */
+export function missedHosts({ hosts }: ReleaseOutcome): string[] {
+  return hosts.flatMap(({ node, state, isCurrent }) => (state === "skipped" && !isCurrent ? node : []));
+}
+
 export function releaseSummary(outcome: ReleaseOutcome): Message {
   const { cluster, version, canceledBy, migration, hosts } = outcome;
   const nodes = (some: readonly HostOutcome[]): string[] => some.map(({ node }) => node);
   if (version !== null && stepsOf(outcome).every(hasSucceeded)) {
-    const missed = nodes(hosts.filter(({ state, isCurrent }) => state === "skipped" && !isCurrent));
+    const missed = missedHosts(outcome);
     return paragraph(
       sayRelease("released", cluster, version),
-      missed.length > 0 && sayRelease("missed", cluster, missed),
+      missed.length > 0 && sayRelease("missed", missed),
     );
   }
   const failed = stepsOf(outcome).find(({ state }) => state === "failed" || state === "refused");

@@ -80,10 +80,12 @@ export class CatchUp {
     const members = new Set(
       statuses.flatMap((status) => status.members.flatMap((each) => (each.isMember ? each.hostId : []))),
     );
+    const skipped = row ? hostSteps(row).filter(({ state }) => state === "skipped") : [];
     const hosts = reports.map(({ host: { hostId, node }, fresh }) => ({
       hostId,
       installed: installedOn(fleetCache.node(node), live, cluster),
       isListed: this.#listed.get(cluster)?.has(node) ?? false,
+      isSkipped: skipped.some(({ name }) => name === node),
       isReporting: fresh !== null,
       isMember: members.has(hostId),
       isMarked: statuses.some(({ behindHosts }) => behindHosts?.includes(hostId)),

@@ -6,6 +6,7 @@ import {
   hasVersion,
   hostsToUndo,
   isCatchUp,
+  missedHosts,
   type ReleaseOutcome,
   releaseOrder,
   releaseSummary,
@@ -32,6 +33,7 @@ import { hostWork } from "./host-work.ts";
 import type { LockWatchOptions } from "./lock-watch.ts";
 import { runMigration } from "./migration-step.ts";
 import type { ReleaseOptions } from "./service.ts";
+import { awaitKeptAway } from "./skipped-hosts.ts";
 import {
   type HostData,
   hostDataOf,
@@ -76,6 +78,7 @@ export class ReleaseJob implements JobKind {
     try {
       for (let step = this.#nextStep(row); step; step = this.#nextStep(row))
         await job.runSteps([step], work).catch(ignoreCancel);
+      if (!hasStopped(this.#outcome(row))) await awaitKeptAway(options, job, missedHosts(this.#outcome(row)));
       // A step that was canceled while the controller was down still has to end.
       const last = row.steps.filter(
         (step) => isWorkersStep(step) && (step.state === "running" || !hasStopped(this.#outcome(row))),

@@ -202,6 +202,36 @@ it("names a host with another version, keeps clients from it, and catches up onl
   await expectAllServing("5");
 });
 
+it("ends only once the other hosts keep clients from a host that it has skipped", async () => {
+  const [first, lost] = [fleet.machine("web-1"), fleet.machine("web-2")];
+  const [answer, obey] = [first.answer, lost.answer];
+  first.answer = (command) =>
+    command.verb === "wlbs.behind" ? { code: "failed", message: "Busy." } : answer(command);
+  lost.answer = (command) => {
+    if (command.verb !== "wlbs.drainstop") return obey(command);
+    lost.answer = obey;
+    lost.isStopped = true;
+    void lost.disconnect();
+    return null;
+  };
+  const id = await start("5.1");
+  await fleet.until(async () => expect((await job(id)).steps[2]?.state).toBe("skipped"));
+  await fleet.pass(20);
+  expect((await job(id)).state).toBe("running");
+  first.answer = answer;
+  expect(await ended(id)).toMatchObject({
+    state: "done",
+    message: expect.stringContaining("Skipped: web-2."),
+  });
+  expect(first.behindHosts).toEqual([2]);
+
+  lost.isStopped = false;
+  lost.connect();
+  await untilCalled("install 5.1 web-2");
+  expect((await release("5")).state).toBe("done");
+  await expectAllServing("5");
+});
+
 it("starts no migration until the node of the last one says that it has ended", async () => {
   const refusals = async (version: string | null): Promise<string[]> => {
     const { data } = await fleet.rig.mutate<ReleasePlan>("releases.plan", { cluster: "web", version });
