@@ -40,7 +40,7 @@ export const codeOfSlices: readonly [names: RegExp, paths: readonly string[]][] 
     /^(patch|random-jobs|application)|drill$/,
     ["agents/node/src/patch", ...core("patching"), ...features("patching", "jobs")],
   ],
-  [/^application/, ["agents/wlbs/src/workers", ...core("releases"), ...features("releases")]],
+  [/^(application|releases)/, ["agents/wlbs/src/workers", ...core("releases"), ...features("releases")]],
   [
     /^application-settings$/,
     [

@@ -179,6 +179,7 @@ const headlessBrowser: Programs = { "chromium-headless-shell": "chromium-headles
 
 const replicatedLab = { folder: "replicated", pairs: "replicated" };
 const plannedLab = { folder: "planned", pairs: "replicated" };
+const releasesLab = { folder: "releases", pairs: "recommended" };
 const postgresqlLab = { folder: "postgresql", pairs: "replicated" };
 
 function onBareSystem(variant: string): Part[] {
@@ -407,6 +408,21 @@ export const slices: readonly Part[] = [
     folder: "application",
     files: ["settings.long"],
     programs: systemBuilder,
+  }),
+  ...halves("releases-histories", "20 releases with busy workers, while hosts lose power", {
+    ...releasesLab,
+    files: ["histories"],
+    names: "seed 1",
+  }),
+  slice("releases-container", "The guide's release script for a container image", {
+    ...releasesLab,
+    files: ["container"],
+    programs: {
+      podman: "podman",
+      "/usr/sbin/runc": "runc",
+      "docker-registry": "docker-registry",
+      busybox: "busybox",
+    },
   }),
   slice("manual-tutorial", "The commands whose output the tutorial shows", {
     folder: "manual",
