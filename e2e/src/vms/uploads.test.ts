@@ -29,8 +29,14 @@ const pairFile = `version: 1\n${block("type: nfsShare")}`
   .replace(/timing: .*/, "tokenMs: 20000")
   .replaceAll(/type: \w+,/g, "$& looksAliveS: 60,");
 const siteFile = block("mount: { path")
-  .replace("heartbeat: virtual", "heartbeat: nlb")
-  .replace(/( +)protocol: tcp/, "$&\n$1affinity: none")
+  .replace(
+    "    rules:",
+    `    vips: [10.77.0.100/24]
+    heartbeat: nlb
+    hosts: { web-1: { id: 1, dedicatedIp: 10.77.0.1/24 }, web-2: { id: 2, dedicatedIp: 10.77.0.2/24 } }
+    rules:`,
+  )
+  .replace(/( +)uses:/, "$1ports: 80\n$1protocol: tcp\n$1affinity: none\n$&")
   .replace("path: / ", "path: /, periodMs: 5000, timeoutMs: 5000 ")
   .replaceAll("Ms: 2000", "Ms: 20000");
 

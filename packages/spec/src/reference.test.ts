@@ -47,9 +47,10 @@ function sections(fields: readonly Field[], path: readonly string[] = []): strin
 /** A resource type's defaults, requirements and resource agent. */
 function typeRow({ type, title, agent, requires, defaults, ...data }: ResourceType): string {
   const { pendingTimeoutS, looksAliveS, isAliveS } = defaults;
+  const unless = type === "replicatedPostgresql" ? ", or only a witness with `waitForFencing: false`" : "";
   const needs = [
     ...requires.map(({ anyOf }) => anyOf.map((other) => `\`${other}\``).join(" or ")),
-    ...(data.holdsSharedDisk || data.needsFencing ? ["a witness and fencing"] : []),
+    ...(data.holdsSharedDisk || data.needsFencing ? [`a witness and fencing${unless}`] : []),
   ];
   const runBy = agent === null ? "set in the resource" : `\`ocf:${agent.provider}:${agent.type}\``;
   const seconds = `${pendingTimeoutS} / ${looksAliveS} / ${isAliveS ?? "-"}`;

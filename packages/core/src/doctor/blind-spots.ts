@@ -1,6 +1,6 @@
 /** Names the faults that a fleet's own services would hide, and the probe that would show them. */
 import { defineMessages, formatList } from "../fleet/index.ts";
-import { isServer, resourceSummary, serverPorts } from "../mscs/index.ts";
+import { isServer, redisServers, resourceSummary, serverPorts } from "../mscs/index.ts";
 import { type Probed, probedPorts, probesAnswer } from "../probes/index.ts";
 import { activeRules } from "./boot.ts";
 import { cellOf, type Fault, faults, type ServiceKind } from "./coverage.ts";
@@ -17,6 +17,8 @@ interface Server {
   /** Its program and ports, from which a probe is suggested. */
   clues: string;
   isUdp?: boolean;
+  /** The agent makes it answer without a probe. */
+  isAsked?: boolean;
 }
 
 /** A script for MySQL, which blocks a machine that keeps connecting without a login. */
@@ -56,19 +58,30 @@ function serversOf({ role, policy }: Member): Server[] {
       clues: `${rule.startPort}`,
       isUdp: rule.protocol === "udp",
     }));
+  const asked = redisServers(policy).flatMap(({ resource, addresses }) =>
+    addresses.length > 0 ? resource : [],
+  );
   return policy.groups.flatMap(({ name: service, resources }) =>
     resources
       .filter((resource) => isServer(resource) || resource.type === "drbd")
       .map((resource) => {
         const { type: kind, name } = resource;
         const clues = [kind, resourceSummary(resource), ...serverPorts(resource)].join(" ");
-        return { kind, service, name, title: `${service}/${name}`, probed: resource, clues };
+        return {
+          kind,
+          service,
+          name,
+          title: `${service}/${name}`,
+          probed: resource,
+          clues,
+          isAsked: asked.some((each) => each === resource),
+        };
       }),
   );
 }
 
-function isOpen({ kind, probed }: Server, fault: Fault): boolean {
-  const hasProbe = fault === "hung" ? probesAnswer(probed) : probedPorts(probed).length > 0;
+function isOpen({ kind, probed, isAsked }: Server, fault: Fault): boolean {
+  const hasProbe = fault === "hung" ? isAsked || probesAnswer(probed) : probedPorts(probed).length > 0;
   return cellOf(kind, fault)?.[hasProbe ? 1 : 0] === "not detected";
 }
 

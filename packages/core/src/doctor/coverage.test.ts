@@ -58,3 +58,16 @@ it("suggests a probe for the server, but no connection that MariaDB would punish
   expect(risksOf("mariadb")[0]?.fix).toContain("mysqladmin");
   expect(risksOf("mariadb", { kind: "script" })[0]?.fix).toContain("another tool");
 });
+
+it("knows that the agent notices a replicated Redis that hangs", () => {
+  const resources = [
+    { name: "ip", type: "ipAddress", address: "10.77.0.60" },
+    { name: "redis", type: "ocf", agent: "ocf:heartbeat:redis", runs: "replicated" },
+  ];
+  const policy = { groups: [{ name: "cache", resources }] } as unknown as MscsPolicy;
+  const risks = blindSpotRisks({ node: "db-1", role: "node", place: { kind: "mscs", name: "data" }, policy });
+  expect(risks.flatMap(({ evidence }) => evidence)).toEqual([
+    "lossy link: not detected",
+    "replaced code: not detected",
+  ]);
+});

@@ -277,7 +277,7 @@ export const pairFields = [
   {
     name: "fencing",
     title: "Fencing",
-    help: "How a lost node is stopped: by fence devices that power it off, by its own watchdog, or both. Without it the pair is not protected.",
+    help: "How a lost node is stopped: by fence devices that power it off, by its own watchdog, or both. Only groups that wait for fencing need it.",
     kind: "object",
     fields: fencingFields,
     check: checkFencingFields,

@@ -53,7 +53,7 @@ const planCodes = {
   "B-fence-fallback":
     "Warning: every fence device loses power with its node, and there is no [second level](../guides/fencing.md#fallbacks).",
   "B-protection":
-    "A pair with shared or replicated data has a witness and fencing (a warning if it is adopted).",
+    "A pair with shared or replicated data has a witness, and fencing unless the data is a database with `waitForFencing: false` (a warning if the pair is adopted).",
   "B-unfenced-group":
     "A group that [doesn't wait for fencing](../guides/fencing.md#groups-that-need-no-fencing) has no disk or database, is not tied to a group that waits, and belongs to a pair that Bulkhead has set up with a witness.",
   "B-unprotected": "Warning: the plan ends the protection of a group or a pair.",
