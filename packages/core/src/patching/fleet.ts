@@ -39,6 +39,8 @@ export interface MachineState {
   standing: Standing;
   /** What a draining host is waiting for. */
   openConnections: number;
+  /** The host has missed a release. */
+  isBehind?: true;
   /** The workers that are still stopping on a host. */
   stoppingWorkers?: string[];
   /** The work that a time limit has cut off on a host. `key` differs each time. */
@@ -148,6 +150,7 @@ export function hostState(
   return {
     standing: isStopping ? "draining" : hostStandings[status.state],
     openConnections: status.drain?.openConnections ?? 0,
+    ...(status.behindHosts?.includes(status.hostId) && { isBehind: true }),
     ...(stoppingWorkers.length > 0 && { stoppingWorkers }),
     ...(cutOffs.length > 0 && { cutOffs }),
     defects: Object.fromEntries(defects),

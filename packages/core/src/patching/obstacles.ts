@@ -4,6 +4,7 @@ import { fixBy } from "../fixes/fix.ts";
 import {
   createRefusal,
   defineMessages,
+  formatList,
   type Message,
   type Refusal,
   type RefusalText,
@@ -51,6 +52,11 @@ const say = defineMessages({
     message: `${name} has not joined ${clusters[0]}`,
     reason: "It does not run the cluster's policy yet.",
     fix: "Finish the deployment first.",
+  }),
+  "last-current": ({ name, clusters }: Machine, behind: string[]) => ({
+    message: `${name} is the last healthy host with the current version of ${clusters[0]}`,
+    reason: `Without it, ${formatList(behind)} would serve an older version.`,
+    fix: "Try again when the other hosts have caught up.",
   }),
   unsettled: (service: Service, { node, detail }: Service["nodes"][number]) => ({
     message: `The hosts have not settled who serves ${service.id}`,
@@ -119,7 +125,7 @@ const checks = {
   maintenance: (fleet, machine) =>
     machineObstacle({ ...fleet, pairs: fleet.pairs.map((pair) => forUpgrade(pair, machine)) }, machine),
   /** A host hands its clients over while its agent restarts. Pacemaker and keepalived keep running. */
-  agent: (fleet, machine) => operationObstacle(machine) ?? lastHostObstacle(fleet, machine),
+  agent: (fleet, machine) => operationObstacle(machine) ?? withCurrentHosts(fleet, machine, lastHostObstacle),
   /** Evict and rebuild are repairs, so the pair need not be protected. A node that has already left takes nothing away. */
   membership: (fleet, machine) => (machine.standing === "unknown" ? null : takenPeer(fleet, machine)),
   /** A switch from or to keepalived has both sides serve in turn, so it needs the machine in working order. */
@@ -178,6 +184,18 @@ function takenPeer({ taken }: PatchFleet, { name, peers }: Machine): Obstacle {
 const operationObstacle = ({ name, operation }: Machine): Obstacle =>
   operation && say("operation", name, operation);
 
+/** Repeats a check without the hosts that have missed a release, because those would get the machine's clients. */
+function withCurrentHosts(fleet: PatchFleet, machine: Machine, check: typeof hostObstacle): Obstacle {
+  const obstacle = check(fleet, machine);
+  const behind = machine.peers.filter((peer) => fleet.machine(peer)?.isBehind);
+  if (obstacle || machine.isBehind || behind.length === 0) return obstacle;
+  const services = fleet.services.map((service) => ({
+    ...service,
+    nodes: service.nodes.filter(({ node }) => !behind.includes(node)),
+  }));
+  return check({ ...fleet, services }, machine) && say("last-current", machine, behind);
+}
+
 /** Counts a host that nothing checks as working. */
 function lastHostObstacle(fleet: PatchFleet, machine: Machine): Obstacle {
   if (machine.role !== "wlbs") return null;
@@ -194,7 +212,7 @@ function lastHostObstacle(fleet: PatchFleet, machine: Machine): Obstacle {
 function roleObstacle(fleet: PatchFleet, machine: Machine): Obstacle {
   const { name, role } = machine;
   if (!machine.isReporting) return say("silent", name);
-  if (role === "wlbs") return hostObstacle(fleet, machine);
+  if (role === "wlbs") return withCurrentHosts(fleet, machine, hostObstacle);
   if (role !== null) return first(pairsOf(fleet, machine).map((pair) => pairObstacle(fleet, machine, pair)));
   return machine.hasForeignPair ? say("foreign-pair", name) : null;
 }

@@ -136,7 +136,7 @@ export function patchOrder(fleet: PatchFleet, machines: readonly Machine[]): Mac
   const tier = ({ role }: Machine): number => [null, "wlbs", "mscs", "witness"].indexOf(role);
   const load = (machine: Machine): number => {
     if (machine.keepalived.some(({ isHeld }) => isHeld)) return Number.MAX_SAFE_INTEGER;
-    if (machine.standing !== "serving") return -1;
+    if (machine.standing !== "serving" || machine.isBehind) return -1;
     if (machine.role === "mscs") return groupsOn(fleet, machine).length;
     return Object.keys(machine.defects).length > 0 ? 0 : 1;
   };

@@ -137,6 +137,6 @@ export function planRelease(request: ReleaseRequest, facts: ReleaseFacts): Relea
 
 /** A host that serves clients is the most likely to reach the database. */
 function fittest(hosts: readonly Machine[]): Machine | undefined {
-  const serving = hosts.filter(({ standing }) => standing === "serving");
+  const serving = hosts.filter(({ standing, isBehind }) => standing === "serving" && !isBehind);
   return serving.find(({ defects }) => Object.keys(defects).length === 0) ?? serving[0] ?? hosts[0];
 }

@@ -202,6 +202,20 @@ it("names a host with another version, keeps clients from it, and catches up onl
   await expectAllServing("5");
 });
 
+it("takes a host that has missed a release first, and never leaves the clients to it", async () => {
+  fleet.machine("web-2").installed = { cluster: "web", version: "3", unfinished: null };
+  // Without the script, it cannot catch up.
+  fleet.machine("web-2").script = null;
+  await fleet.settle();
+  const refused = await fleet.rig.mutate("patch.start", { targets: ["web-1"], update: "manual" });
+  expect(refused.refusals).toMatchObject([
+    { message: "web-1 is the last healthy host with the current version of web" },
+  ]);
+  fleet.machine("web-2").script = script;
+  expect((await release("5.0")).state).toBe("done");
+  expect(calls).toEqual(["migrate 5.0 web-1", "install 5.0 web-2", "install 5.0 web-1"]);
+});
+
 it("ends only once the other hosts keep clients from a host that it has skipped", async () => {
   const [first, lost] = [fleet.machine("web-1"), fleet.machine("web-2")];
   const [answer, obey] = [first.answer, lost.answer];
