@@ -9,6 +9,7 @@ import { type AppliedPolicy, createSerialQueue, type DatabaseModule } from "@bul
 import { readChecksumWork } from "./activity/checksums.ts";
 import { limitLockWaits } from "./activity/lock-waits.ts";
 import { readServerLog } from "./activity/server-log.ts";
+import { readActivity, signalSession } from "./activity/sessions.ts";
 import { readSessionState, StatusReader } from "./activity/status.ts";
 import { answerBackupRequest, applyRepositories } from "./backup-requests.ts";
 import type { BackupContext } from "./backups/context.ts";
@@ -109,6 +110,10 @@ export function createDatabaseModule(machine: Machine): DatabaseModule {
         return readSessionState(machine, targetOf(request));
       case "limitLockWaits":
         return limitLockWaits(machine, targetOf(request), request);
+      case "activity":
+        return readActivity(machine, targetOf(request), request.hasText);
+      case "signal":
+        return signalSession(machine, targetOf(request), request);
       case "source":
         return readSourceFacts(machine, targetOf(request));
       case "create":

@@ -210,7 +210,8 @@ describe.skipIf(!canRunPostgres)("a primary", () => {
     ]);
     const closed = new Promise((resolve) => psql.on("close", resolve));
     psql.stdin.write("BEGIN; SELECT 'private';\n");
-    const clients = ["host app app 10.0.0.0/8 scram-sha-256"];
+    const others = ["host Shop.eu,wiki,mail all all scram-sha-256"];
+    const clients = [...others, "host app app 10.0.0.0/8 scram-sha-256"];
     try {
       await vi.waitFor(
         async () => expect((await node.ask("status")).oldestTransaction).toMatchObject({ user: "app" }),
@@ -219,13 +220,17 @@ describe.skipIf(!canRunPostgres)("a primary", () => {
       expect(await node.check({ clients })).toEqual([
         expect.stringMatching(/^error: app is connected to app from 127.0.0.1/),
       ]);
-      expect(await node.check({ clients: ["host app app samehost scram-sha-256"] })).toEqual([]);
+      const app = "host app app samehost scram-sha-256";
+      expect(await node.check({ clients: [...others, app] })).toEqual([]);
+      expect(await node.check({ clients: ["host Shop.eu,mail all all scram-sha-256", app] })).toEqual([
+        expect.stringMatching(/^error: wiki owns the database wiki, and could not log in again/),
+      ]);
     } finally {
       psql.stdin.end();
       await closed;
     }
     expect(await node.check({ clients })).toEqual([
-      expect.stringMatching(/^warning: app was recently connected/),
+      expect.stringMatching(/^error: app was recently connected/),
     ]);
   });
 

@@ -1,6 +1,12 @@
 /** Replicated PostgreSQL databases: their status, and the work that is done on them. */
 import type { Refusal } from "@bulkhead/core/fleet";
-import type { DatabaseStatus, RestoreRequest, TimeRange } from "@bulkhead/core/mscs";
+import type {
+  DatabaseActivity,
+  DatabaseStatus,
+  RestoreRequest,
+  SessionSignal,
+  TimeRange,
+} from "@bulkhead/core/mscs";
 import type { Actor, Missing } from "./context.ts";
 
 /** A pair, and its group that has the database. */
@@ -72,6 +78,21 @@ export interface DatabaseSamples {
   lagBytes: (number | null)[];
 }
 
+export interface ActivityView {
+  /** The primary. Null if there is none. */
+  node: string | null;
+  activity: DatabaseActivity | null;
+  /** Why there is no activity. */
+  error: string | null;
+}
+
+export interface SignaledSession {
+  node: string;
+  pid: number;
+  user: string | null;
+  database: string | null;
+}
+
 export interface CreatedDatabase {
   /** It has the generated password, which is not shown again. */
   uri: string;
@@ -111,6 +132,8 @@ export interface DatabasesContext {
   /** Null for a group without a replicated PostgreSQL. */
   get(target: DatabaseTarget): Promise<DatabaseView | Missing | null>;
   samples(query: DatabaseTarget & { from: number }): Promise<DatabaseSamples | Missing>;
+  activity(query: DatabaseTarget & { hasText: boolean }): Promise<ActivityView | Missing>;
+  signal(actor: Actor, request: DatabaseTarget & SessionSignal): Outcome<SignaledSession>;
   create(
     actor: Actor,
     request: DatabaseTarget & { name: string; isForReplication: boolean },

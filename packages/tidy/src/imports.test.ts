@@ -44,6 +44,7 @@ const allowed: Record<string, readonly string[]> = {
     "core/fields",
     "core/fleet",
     "core/format",
+    "core/mscs/database-text",
     "core/incidents",
     "core/keepalived",
     "core/names",

@@ -5,6 +5,7 @@ import { parseCidr } from "@bulkhead/core/fleet";
 import type { Client } from "@bulkhead/core/mscs";
 import {
   type ClientSession,
+  type KnownClients,
   lockoutFindings,
   type RecentClients,
   recentClientsMax,
@@ -23,14 +24,18 @@ export const sessionsSql = `ARRAY(SELECT DISTINCT jsonb_build_object('address', 
 
 interface Logins {
   sessions: ClientSession[];
+  owners: KnownClients["owners"];
   passwords: Record<string, Client["password"]>;
 }
 
 const loginsSql = (users: readonly string[]): string => `SELECT json_build_object('sessions', ${sessionsSql},
+  'owners', ARRAY(SELECT json_build_object('user', rolname, 'database', datname) FROM pg_database JOIN pg_authid a ON a.oid = datdba
+    WHERE datallowconn AND NOT datistemplate AND NOT rolsuper AND rolpassword IS NOT NULL ORDER BY datname),
   'passwords', (SELECT coalesce(json_object_agg(rolname,
       CASE WHEN rolpassword IS NULL THEN 'none' WHEN rolpassword LIKE 'md5%' THEN 'md5' ELSE 'scram' END), '{}')
     FROM pg_authid WHERE rolcanlogin
-      AND (rolname IN (SELECT usename FROM pg_stat_activity) OR rolname = ANY (ARRAY[${users.map(literal).join()}]::name[]))))`;
+      AND (rolname IN (SELECT usename FROM pg_stat_activity) OR oid IN (SELECT datdba FROM pg_database)
+        OR rolname = ANY (ARRAY[${users.map(literal).join()}]::name[]))))`;
 
 export async function checkClients(
   machine: Machine,
@@ -39,11 +44,11 @@ export async function checkClients(
 ): Promise<Finding[]> {
   if (planned.clients.length === 0 || planned.clients.join("\n") === applied.clients.join("\n")) return [];
   const users = [...new Set(recent.sessions.map(({ user }) => user))];
-  const { sessions, passwords } = await queryLocally<Logins>(machine.run, layout, loginsSql(users));
+  const { sessions, owners, passwords } = await queryLocally<Logins>(machine.run, layout, loginsSql(users));
   recent.add(sessions, machine.clock.monotonicMs());
   const own = ownAddresses().flatMap((address) => parseCidr(address) ?? []);
   return lockoutFindings(
     { planned: planned.clients, applied: applied.clients },
-    { connected: sessions, recent: recent.sessions, passwords, own },
+    { connected: sessions, recent: recent.sessions, owners, passwords, own },
   );
 }

@@ -1,6 +1,6 @@
 /** Collects this node's facts about one PostgreSQL resource. A poll that finds nothing changed and nothing due runs at most `stat`. */
 
-import { isRaisedOnReplica, type PostgresFacts, reportedSetting } from "@bulkhead/core/mscs";
+import { isRaisedOnReplica, LastingQueues, type PostgresFacts, reportedSetting } from "@bulkhead/core/mscs";
 import type { Clock, Execute } from "@bulkhead/runtime";
 import type { Session } from "../rest/session.ts";
 import { asPostgres, hiddenBySandbox } from "../server/access.ts";
@@ -11,7 +11,7 @@ import { createReader } from "./config-files.ts";
 import { examineInstallation, type InstallationFacts } from "./installation.ts";
 import { type Exchange, type Needs, noNeeds } from "./needs.ts";
 import type { PathWatch } from "./path-watch.ts";
-import { type ServerState, serverQuery } from "./queries.ts";
+import { type ClientsState, clientsQuery, type ServerState, serverQuery } from "./queries.ts";
 
 /** For the changes that leave no trace in a file. */
 const roundMs = 10_000;
@@ -32,6 +32,8 @@ type Stamps = Map<string, string>;
 export class Collector {
   readonly #options: CollectorOptions;
   readonly #databases: CatalogScanner;
+  readonly #queues = new LastingQueues();
+  #clients: Pick<PostgresFacts, "lockQueue" | "readOnly"> = {};
   #server: ServerState | null = null;
   #serverStamp = "";
   #isSettling = false;
@@ -107,6 +109,7 @@ export class Collector {
         value: reportedSetting("synchronous_commit", value) ?? "on",
       })),
       isArchivingFailing: server?.isArchivingFailing ?? false,
+      ...this.#clients,
     };
   }
 
@@ -151,18 +154,31 @@ export class Collector {
       .map((path) => stamps.get(path))
       .join();
     const isChanged = stamp !== this.#serverStamp;
-    if (!stamps.has(pidFile(layout))) this.#server = null;
-    else if (isRound || isChanged || this.#isSettling)
-      this.#server = (await this.#queryServer(layout)) ?? this.#server;
+    // While clients are held up, every poll asks, so that a repair shows soon.
+    const isHeldUp = this.#queues.isWatching || this.#clients.readOnly !== undefined;
+    if (!stamps.has(pidFile(layout))) [this.#server, this.#clients] = [null, {}];
+    else if (isRound || isChanged || this.#isSettling || isHeldUp) {
+      this.#server = (await this.#query<ServerState>(layout, serverQuery)) ?? this.#server;
+      await this.#refreshClients(layout);
+    }
     this.#serverStamp = stamp;
     // A file changes before the result is visible in the server, so the next poll asks again.
     this.#isSettling = isChanged;
   }
 
-  async #queryServer(layout: Layout): Promise<ServerState | null> {
+  async #refreshClients(layout: Layout): Promise<void> {
+    const state = this.#server?.mayHoldUpClients
+      ? await this.#query<ClientsState>(layout, clientsQuery)
+      : { waiters: [], readOnly: null };
+    if (state === null) return;
+    const lockQueue = this.#queues.observe(state.waiters, this.#options.clock.monotonicMs());
+    this.#clients = { ...(lockQueue && { lockQueue }), ...(state.readOnly && { readOnly: state.readOnly }) };
+  }
+
+  async #query<Row>(layout: Layout, sql: string): Promise<Row | null> {
     const { run, session } = this.#options;
-    const answer = await session?.ask(serverQuery);
-    return answer ? (JSON.parse(answer) as ServerState) : queryOrNull(run, layout, ["postgres", serverQuery]);
+    const answer = await session?.ask(sql);
+    return answer ? (JSON.parse(answer) as Row) : queryOrNull(run, layout, ["postgres", sql]);
   }
 
   async #examine(

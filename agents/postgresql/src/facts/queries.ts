@@ -1,8 +1,15 @@
 /** The queries for PostgreSQL 13 to 18. Columns that only some versions have are read through `to_jsonb`. */
 
-import { droppedWalFile, type PostgresFacts, postgresSettings } from "@bulkhead/core/mscs";
+import {
+  droppedWalFile,
+  type PostgresFacts,
+  postgresSettings,
+  type ReadOnly,
+  type Waiter,
+} from "@bulkhead/core/mscs";
 import type { Execute } from "@bulkhead/runtime";
 import type { Layout } from "../server/layout.ts";
+import { hasWaitersSql, waitersSql } from "../server/locks.ts";
 import { queryOrNull } from "../server/psql.ts";
 import type { CatalogNeeds } from "./needs.ts";
 
@@ -25,11 +32,44 @@ export interface ServerState
   databases: Database[];
   tablespaces: string[];
   invalidHbaLine: number | null;
+  /** Only then is `clientsQuery` worth its cost. */
+  mayHoldUpClients: boolean;
+}
+
+export interface ClientsState {
+  waiters: Waiter[];
+  readOnly: ReadOnly | null;
 }
 
 /** The settings that decide which files a server opens. */
 export const fileSettings =
   /^(ssl|ssl_\w+_file|hba_file|ident_file|dynamic_library_path|\w+_preload_libraries|lc_(messages|monetary|numeric|time))$/;
+
+/**
+ * The setting that each database's owner gets, in PostgreSQL's order of precedence. Another role, or a superuser, may be read-only on
+ * purpose. This session's own value hides the server's if it comes from a role or a database.
+ */
+const readOnlySql = `(WITH server AS MATERIALIZED (
+  SELECT CASE WHEN source IN ('global', 'database', 'user', 'database user')
+    THEN (SELECT ARRAY[setting, sourcefile] FROM pg_file_settings WHERE applied AND lower(name) = s.name ORDER BY seqno DESC LIMIT 1)
+    ELSE ARRAY[setting, sourcefile] END AS found
+  FROM pg_settings s WHERE name = 'default_transaction_read_only'
+), assigned AS MATERIALIZED (
+  SELECT setrole, setdatabase, split_part(item, '=', 2)::bool AS is_on FROM pg_db_role_setting, unnest(setconfig) item
+  WHERE item LIKE 'default_transaction_read_only=%' AND setrole NOT IN (SELECT oid FROM pg_roles WHERE rolsuper)
+), refusing AS (
+  SELECT datname, CASE WHEN setrole <> 0
+      THEN 'ALTER ROLE ' || datdba::regrole || CASE WHEN setdatabase <> 0 THEN ' IN DATABASE ' || quote_ident(datname) ELSE '' END
+    WHEN setdatabase <> 0 THEN 'ALTER DATABASE ' || quote_ident(datname) WHEN is_on THEN 'ALTER ROLE ALL'
+    WHEN found[2] LIKE '%/postgresql.auto.conf' THEN 'ALTER SYSTEM' END AS statement
+  FROM server, pg_database d LEFT JOIN LATERAL (SELECT * FROM assigned WHERE setrole IN (0, datdba) AND setdatabase IN (0, d.oid)
+    ORDER BY setrole = 0, setdatabase = 0 LIMIT 1) own ON true
+  WHERE datallowconn AND NOT datistemplate AND coalesce(is_on, found[1]::bool)
+    AND (datname <> 'postgres' OR NOT EXISTS (SELECT FROM pg_database WHERE NOT datistemplate AND datname <> 'postgres'))
+) SELECT json_build_object('databases', (array_agg(datname ORDER BY datname))[:5], 'total', count(*),
+  'by', (array_agg(statement ORDER BY datname))[1]) FROM refusing HAVING count(*) > 0)`;
+
+export const clientsQuery: string = `SELECT json_build_object('waiters', ${waitersSql}, 'readOnly', ${readOnlySql})`;
 
 // pg_stat_archiver does not count a command that hangs or is not found, so a minute without progress is a failure too. Dropped WAL counts as archived there.
 export const serverQuery: string = `SELECT json_build_object(
@@ -55,6 +95,8 @@ export const serverQuery: string = `SELECT json_build_object(
       AND (last_failed_time > coalesce(last_archived_time, '-infinity')
         OR greatest(modification, last_archived_time, pg_postmaster_start_time()) < now() - interval '1 min'))
     ELSE false END,
+  'mayHoldUpClients', NOT pg_is_in_recovery() AND (${hasWaitersSql} OR current_setting('default_transaction_read_only')::bool
+    OR EXISTS (SELECT FROM pg_db_role_setting WHERE setconfig::text LIKE '%default_transaction_read_only=%')),
   'invalidHbaLine', (SELECT min(line_number) FROM pg_hba_file_rules WHERE type IS NULL))`;
 
 // OIDs below 16384 belong to PostgreSQL itself, language 13 is C, and collation 100 is the database's default.

@@ -1,4 +1,4 @@
-/** `bulkhead database`: users, backups, restores and cutovers of a replicated PostgreSQL. */
+/** `bulkhead database`: users, sessions, backups, restores and cutovers of a replicated PostgreSQL. */
 
 import { parseTimeSpan } from "@bulkhead/core/audit";
 import { type Command, InvalidArgumentError } from "commander";
@@ -22,7 +22,9 @@ const checksumEffect =
 export function addDatabase(program: Command, session: Session): void {
   const database = program
     .command("database")
-    .description("create users and databases in a replicated PostgreSQL, back it up, restore it, or move in");
+    .description(
+      "manage the users and sessions of a replicated PostgreSQL, back it up, restore it, or move in",
+    );
   const verb: AddVerb = (name, description) =>
     database.command(name).description(description).argument("<service>", "a group, such as sql or data/sql");
   verb("create", "create a user and its database, and print their connection string with a new password")
@@ -41,8 +43,29 @@ export function addDatabase(program: Command, session: Session): void {
       await askUnless(yes);
       await reportJob(session, await session.api().databases.enableChecksums.mutate(target));
     });
+  addActivity(verb, session);
   addBackups(verb, session);
   addMoveIn(verb, session);
+}
+
+function addActivity(verb: AddVerb, session: Session): void {
+  verb("activity", "show the running queries, who blocks whom, and the statements that cost most")
+    .option("--all", "list every session, also the idle ones", false)
+    .action(async (service: string, { all }: { all: boolean }) => {
+      const { showActivity } = await import("./database/activity.ts");
+      await showActivity(session, service, all);
+    });
+  for (const [signal, description] of [
+    ["cancel", "cancel a session's query"],
+    ["terminate", "disconnect a session, and roll its transaction back"],
+  ] as const)
+    verb(signal, description)
+      .argument("<pid>", "the session's process ID", countParser(2 ** 31 - 1))
+      .option("--yes", skipQuestion, false)
+      .action(async (service: string, pid: number, { yes }: { yes: boolean }) => {
+        const { signalSession } = await import("./database/activity.ts");
+        await signalSession(session, service, { signal, pid, yes });
+      });
 }
 
 function addBackups(verb: AddVerb, session: Session): void {

@@ -1,4 +1,4 @@
-/** A replicated database on its service's page: the server, its databases, its source and its backups. */
+/** A replicated database on its service's page: the server, its databases, its activity, its source and its backups. */
 import type { DatabaseBackupView, DatabaseTarget, DatabaseView } from "@bulkhead/api";
 import type { MscsCluster } from "@bulkhead/api/conditions";
 import { bytes, duration } from "@bulkhead/core/format";
@@ -19,6 +19,7 @@ import { useTRPC } from "../api/trpc.ts";
 import { ReplicationSummary } from "../mscs/groups/replication-summary.tsx";
 import { databaseFormPath, patchPath } from "../paths.ts";
 import { TextLink } from "../text-link.tsx";
+import { ActivitySection } from "./activity-section.tsx";
 import { DatabaseDialog, type DatabaseVerb } from "./database-dialog.tsx";
 import { databaseFacts, databaseOf, followingLabels, followingLag, statusOf } from "./database-model.ts";
 import { RestorableTimes } from "./restorable-times.tsx";
@@ -68,6 +69,7 @@ export function DatabaseSections({ pair, service }: { pair: MscsCluster; service
           {view ? <Server view={view} /> : query.isPending && <LoadingSkeleton />}
         </div>
       </Section>
+      {isFollowing ? null : <ActivitySection target={target} />}
       {view && source ? <Source {...part} name={sourceName(source)} following={view.following} /> : null}
       {view ? <Backups {...part} backup={view.backup} isFollowing={isFollowing} /> : null}
       {verb ? <DatabaseDialog verb={verb} target={target} onClose={() => setVerb(null)} /> : null}

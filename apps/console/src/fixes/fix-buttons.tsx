@@ -65,6 +65,7 @@ const paths: Record<keyof typeof fixPages, (name: string) => string> = {
   drift: (name) => mscsViewPath(name, "setup"),
   job: patchPath,
   service: servicePath,
+  activity: (id) => `${servicePath(id)}#activity`,
   problems: () => "/incidents",
   contacts: () => settingsPath("contacts"),
   logs: logsPath,

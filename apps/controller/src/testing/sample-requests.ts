@@ -52,6 +52,9 @@ export const sampleRequests = (
   "databases.get": [sql, 403],
   // The group has no replicated database.
   "databases.samples": [{ ...sql, from: 0 }, 403, 404],
+  "databases.activity": [sql, 403, 404],
+  "databases.cancel": [{ ...sql, pid: 1, connectedAt: 0 }, 403, 404],
+  "databases.terminate": [{ ...sql, pid: 1, connectedAt: 0 }, 403, 404],
   "databases.create": [{ ...sql, name: "app" }, 403, 404],
   "databases.enableChecksums": [sql, 403, 404],
   "databases.restart": [sql, 403, 404],

@@ -1,5 +1,6 @@
 /** `databases.*`: a pair's replicated PostgreSQL. Follow and cancel its jobs with `jobs.*`. */
 import { databaseNameHint, databaseNamePattern } from "@bulkhead/core/mscs";
+import { may } from "@bulkhead/core/people";
 import * as z from "zod";
 import { lineInput, nameInput } from "../inputs.ts";
 import { needs, router } from "../trpc.ts";
@@ -14,6 +15,16 @@ const backupLabel = z
 const restorePoint = target.extend({
   at: time.nullable().default(null),
   backup: backupLabel.nullable().default(null),
+});
+
+/** Process IDs are reused, so `connectedAt` from `activity` says which session is meant. */
+const session = target.extend({
+  pid: z
+    .number()
+    .int()
+    .min(1)
+    .max(2 ** 31 - 1),
+  connectedAt: time,
 });
 
 const databaseName = z.string().regex(databaseNamePattern, databaseNameHint);
@@ -33,6 +44,27 @@ export const databases = router({
   samples: needs("see", "pair")
     .input(target.extend({ from: time }))
     .query(async ({ ctx, input }) => unwrap(await ctx.databases.samples(input))),
+
+  /** The primary's sessions, who blocks whom, and the statements that cost most. Only a role that may read logs gets the text of queries. */
+  activity: needs("see", "pair")
+    .input(target)
+    .query(async ({ ctx, input }) =>
+      unwrap(await ctx.databases.activity({ ...input, hasText: may(ctx.actor.role, "operate") })),
+    ),
+
+  /** Cancels a session's query. With `queryAt` from `activity`, it is refused if that query has finished. */
+  cancel: needs("operate", "pair")
+    .input(session.extend({ queryAt: time.nullable().default(null) }))
+    .mutation(async ({ ctx, input }) =>
+      unwrap(await ctx.databases.signal(ctx.actor, { ...input, signal: "cancel" })),
+    ),
+
+  /** Disconnects a session, which rolls its transaction back. */
+  terminate: needs("operate", "pair")
+    .input(session)
+    .mutation(async ({ ctx, input }) =>
+      unwrap(await ctx.databases.signal(ctx.actor, { ...input, signal: "terminate", queryAt: null })),
+    ),
 
   /** Creates a user and a database of that name, or only a user for a follower. The password is returned once. */
   create: needs("deploy", "pair")

@@ -10,7 +10,15 @@ const none = async ({ group }: DatabaseTarget): Promise<Missing> => ({
 const noJob = (_by: unknown, target: DatabaseTarget): Promise<Missing> => none(target);
 
 export const memoryDatabases = (): Pick<ApiContext, "databases" | "databaseJobs"> => ({
-  databases: { get: async () => null, samples: none, create: noJob, restart: noJob, enableChecksums: noJob },
+  databases: {
+    get: async () => null,
+    samples: none,
+    activity: none,
+    signal: noJob,
+    create: noJob,
+    restart: noJob,
+    enableChecksums: noJob,
+  },
   databaseJobs: {
     backup: async () => null,
     backUp: noJob,

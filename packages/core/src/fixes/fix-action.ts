@@ -49,6 +49,7 @@ export const fixPages = {
   drift: ["mscs drift %", "View the differences", "see"],
   job: ["jobs show %", "View the job", "see"],
   service: ["status %", "View %", "see"],
+  activity: ["database activity %", "View the sessions of %", "see"],
   problems: ["problems", "View the problems", "see"],
   contacts: ["alerts", "Add a contact point", "sendAlerts"],
   logs: ["nodes logs %", "View the logs of %", "operate"],

@@ -51,6 +51,8 @@ const phrases = new Map<string, Phrase>(
     "database.follow": ["copy the source of % again", "started a new copy of the source of"],
     "database.cutover": ["cut % over", "started the cutover of"],
     "database.create": ["create a database user in", "created a database user in"],
+    "database.cancel": ["cancel a query in", "canceled a query in"],
+    "database.terminate": ["terminate a session of", "terminated a session of"],
     "database.checksums": ["enable checksums for", "started to enable checksums for"],
     "database.restart": ["start a restart of", "started a restart of"],
     "deployment.apply": ["apply plan", "started deployment"],

@@ -1,4 +1,4 @@
-/** The decisions that only a database's node or backup machine makes. They are not in `index.ts`, because every node of a pair loads all of that. */
+/** The decisions that only a database's node, its backup machine or the controller makes. They are not in `index.ts`, because every node of a pair loads all of that. */
 export * from "./backups/config-text.ts";
 export * from "./backups/restore-choice.ts";
 export * from "./backups/verification.ts";

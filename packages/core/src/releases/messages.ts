@@ -1,14 +1,7 @@
 /** The messages about the steps and the result of a release. */
-import {
-  createRefusal,
-  defineMessages,
-  formatList,
-  type Message,
-  render,
-  shellWord,
-} from "../fleet/index.ts";
+import { createRefusal, defineMessages, formatList, shellWord } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
-import type { LockWait } from "../mscs/index.ts";
+import { blockerText, type LockWait } from "../mscs/index.ts";
 import { updateUnit } from "../patching/request.ts";
 
 const workName = (version: string | null): string =>
@@ -28,19 +21,10 @@ export const sayRelease = defineMessages({
   "migration-overdue": (node: string, ms: number) =>
     `The migration on ${node} is still running after ${duration(ms)}. It was not stopped. Inspect it there with systemctl status ${shellWord(updateUnit)}.`,
   "migration-silent": (node: string) => `${node} is not answering. Its migration may still be running.`,
-  blocker: ({ pid, user, application, isIdle, transactionS }: LockWait["blocker"]) => {
-    if (pid === 0) return "a prepared transaction (see pg_prepared_xacts)";
-    const facts = [
-      user && `user ${user}`,
-      application && `application "${application}"`,
-      transactionS !== null && `in a transaction for ${duration(transactionS * 1000)}`,
-      isIdle && "idle",
-    ].filter(Boolean);
-    return `PostgreSQL process ${pid}${facts.length > 0 ? ` (${facts.join(", ")})` : ""}`;
-  },
-  "lock-awaited": (blocker: Message) => `It is waiting for a lock, blocked by ${render(blocker)}.`,
-  "lock-canceled": (queued: number, blocker: Message) =>
-    `Bulkhead canceled a statement that was waiting for a lock, because it held up ${queued === 1 ? "another session" : `${queued} other sessions`}. It was blocked by ${render(blocker)}.`,
+  "lock-awaited": (blocker: LockWait["blocker"]) =>
+    `It is waiting for a lock, blocked by ${blockerText(blocker)}.`,
+  "lock-canceled": (queued: number, blocker: LockWait["blocker"]) =>
+    `Bulkhead canceled a statement that was waiting for a lock, because it held up ${queued === 1 ? "another session" : `${queued} other sessions`}. It was blocked by ${blockerText(blocker)}.`,
   "earlier-running": (node: string) =>
     createRefusal("B-patch-unsafe", [["node", node]], {
       message: `An earlier migration is still running on ${node}`,

@@ -15,11 +15,13 @@ import {
   servingNodes,
 } from "../mscs/live/instances.ts";
 import type { ClusterView, GroupView } from "../mscs/live/view.ts";
+import type { PostgresFacts } from "../mscs/readiness/facts.ts";
 import { replicaBehind } from "../mscs/resources/replica-address.ts";
 import { supportTypes } from "../mscs/resources/types.ts";
 import { pairTimeLimits } from "../mscs/time-limits.ts";
 import type { MscsGroup, MscsPolicy } from "../mscs/types.ts";
 import { detectionMs } from "../probes/index.ts";
+import { databaseClientsStatus } from "./database-clients.ts";
 import { type SeenGroup, say } from "./group-texts.ts";
 import { samplingLagMs } from "./host.ts";
 import { ownersOf } from "./nodes.ts";
@@ -38,7 +40,13 @@ export interface PairEvidence {
   /** The most reliable current view; null if neither node has one. */
   view: ClusterView | null;
   /** Both nodes. `ageMs` is the age of the node's last report, or 0 if there is none. `isBlind`: its Pacemaker doesn't respond. */
-  nodes: readonly { node: string; isFresh: boolean; ageMs: number; isBlind?: boolean }[];
+  nodes: readonly {
+    node: string;
+    isFresh: boolean;
+    ageMs: number;
+    isBlind?: boolean;
+    postgres?: readonly PostgresFacts[] | undefined;
+  }[];
   /** Newest first, with times by the controller's clock. */
   failovers: readonly FailoverRecord[];
   /** An admin's command is in progress. */
@@ -197,13 +205,19 @@ function replicaStatus({ policy, group, seen, view, evidence }: Facts): Status |
   return { ...partlyDown("dependency", say("replica-outdated", resource.name, replica.node)), isPlanned };
 }
 
+function clientsStatus({ pair, group, seen, evidence }: Facts): Status | null {
+  const owner = evidence.nodes.find(({ node, isFresh }) => node === seen.owner && isFresh);
+  const id = serviceId(pair, group.name);
+  return owner ? databaseClientsStatus({ id, group, node: owner.node }, owner.postgres) : null;
+}
+
 function servingStatus(facts: Facts): Status {
   const { pair, group, seen, nodes } = facts;
   const serving = ownersOf(nodes);
   if (isPrimaryUnheard(facts) || (serving.length > 0 && serving.every(({ health }) => health === "silent")))
     return unknown("no-report", say("owner-silent", seen));
   if (placeOf(seen) === null && seen.resources.length > 0) return down("unassigned", say("scattered", pair));
-  const sick = serversStatus(group, seen) ?? replicaStatus(facts);
+  const sick = serversStatus(group, seen) ?? replicaStatus(facts) ?? clientsStatus(facts);
   if (sick) return sick;
   const full = established(seen).find(isOutOfConnections);
   if (full) return partlyDown("no-connections", say("no-connections", seen, full.name));

@@ -37,6 +37,10 @@ export type ServiceCause =
   | "packet-loss"
   /** A database serves its open connections, but refuses new ones. */
   | "no-connections"
+  /** Sessions of a database keep waiting for a lock. */
+  | "lock-waits"
+  /** A database refuses its owner's writes. */
+  | "read-only"
   /** A service that it uses is not served, or a group that it needs is not online. */
   | "dependency"
   /** The nodes pass their own checks, but the observers fail. */

@@ -33,10 +33,15 @@ export function databaseOf(session: Session, target: DatabaseTarget): Promise<Da
     });
 }
 
-export async function findDatabase(session: Session, name: string): Promise<Database> {
+/** Unlike `findDatabase`, it waits for no node. */
+export async function findGroup(session: Session, name: string): Promise<DatabaseTarget> {
   const target = groupNamed(await loadNames(session), name);
-  if (target === null)
-    throw new Failure(`No service of a pair is named ${name}. To list the services, run bulkhead status.`);
+  if (target !== null) return target;
+  throw new Failure(`No service of a pair is named ${name}. To list the services, run bulkhead status.`);
+}
+
+export async function findDatabase(session: Session, name: string): Promise<Database> {
+  const target = await findGroup(session, name);
   const database = await session.api().databases.get.query(target);
   if (database !== null) return database;
   throw new Failure(`${idOf(target)} has no replicated PostgreSQL.`, { wantsHint: false });

@@ -119,6 +119,8 @@ function groupState(
   resourceCount: number | undefined,
 ): Observation["state"] {
   if (state === "off") return "off";
+  // A client holds that lock, so it says nothing about a deployment.
+  if (cause === "lock-waits") return "works";
   if (state !== "unknown" && affectsClients) return "fails";
   if (cause === "no-report") return "silent";
   if (cause === "unchecked" || resourceCount === 0) return "unchecked";

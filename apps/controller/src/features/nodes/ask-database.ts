@@ -22,6 +22,7 @@ export type Asked<Ask extends DatabaseRequest["ask"]> =
 
 /** An agent of level 1 answers none of these, or answers in another form. */
 const newerRequests: readonly DatabaseRequest["ask"][] = [
+  "activity",
   "backupCheck",
   "backupStatus",
   "checksums",
@@ -31,6 +32,7 @@ const newerRequests: readonly DatabaseRequest["ask"][] = [
   "planRestore",
   "restorable",
   "room",
+  "signal",
   "stanzas",
 ];
 

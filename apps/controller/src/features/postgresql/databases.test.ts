@@ -103,6 +103,42 @@ describe("status", () => {
     });
   });
 
+  it("asks the primary for the text of queries only for a role that may read logs", async () => {
+    for (const role of ["viewer", "auditor", "operator"]) {
+      const { data } = await story.rig.mutate<{ token: string }>("tokens.create", { name: role, role });
+      const headers = { authorization: `Bearer ${data.token}` };
+      const url = `${story.rig.controller.url}/trpc/databases.activity?input=${JSON.stringify(sql)}`;
+      expect((await fetch(url, { headers })).status).toBe(200);
+    }
+    expect(asked("activity")).toMatchObject(
+      [false, false, true].map((hasText) => ({ node: "db-1", request: { hasText } })),
+    );
+  });
+
+  it("audits a terminated session, and one that was gone", async () => {
+    const terminate = (pid: number) =>
+      story.rig.mutate("databases.terminate", { ...sql, pid, connectedAt: 1 });
+    expect((await terminate(7)).data).toEqual({ node: "db-1", pid: 7, user: "app", database: "shop" });
+    expect((await terminate(8)).message).toContain("no longer has the session 8");
+    expect(await story.auditOf("database.terminate")).toEqual(
+      expect.arrayContaining([
+        expect.objectContaining({
+          outcome: "done",
+          detail: expect.objectContaining({ pid: 7, user: "app" }),
+        }),
+        expect.objectContaining({ outcome: "refused", detail: expect.objectContaining({ pid: 8 }) }),
+      ]),
+    );
+  });
+
+  it.each(["on", "true", "1", '"Yes"'])("refuses to make the database read-only with %s", async (value) => {
+    const refused = await plan(file(`settings: { Default_Transaction_Read_Only: ${value} }`));
+    expect([refused.report.plan, JSON.stringify(refused)]).toEqual([
+      null,
+      expect.stringContaining("would make every write fail"),
+    ]);
+  });
+
   it("writes nothing to a primary that is reported without quorum", async () => {
     pair.hasQuorum = false;
     pair.report();

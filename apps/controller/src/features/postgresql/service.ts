@@ -7,6 +7,7 @@ import type { PostgresqlContext } from "./context.ts";
 import type { JobStarter } from "./jobs/job-starter.ts";
 import { cutOver, follow, planCutover, planFollow } from "./replacement/move-in-requests.ts";
 import { restore, showRestore } from "./replacement/restore-requests.ts";
+import { Activity } from "./servers/activity.ts";
 import { createDatabase } from "./servers/create.ts";
 import { readSamples } from "./servers/samples.ts";
 import { databaseView } from "./servers/view.ts";
@@ -17,6 +18,7 @@ export function postgresqlServices(
   context: PostgresqlContext & { starter: JobStarter },
 ): Pick<Services, "databases" | "databaseJobs"> {
   const { fleetCache, starter } = context;
+  const activity = new Activity(context);
   async function on<T>(
     target: DatabaseTarget,
     work: (database: Database) => Promise<T>,
@@ -31,6 +33,8 @@ export function postgresqlServices(
         return "missing" in view && hasGroup(fleetCache, target) ? null : view;
       },
       samples: (query) => on(query, (database) => readSamples(context, database, query.from)),
+      activity: (query) => on(query, (database) => activity.read(database, query.hasText)),
+      signal: (actor, input) => on(input, (database) => activity.signal(actor, database, input)),
       create: (actor, input) =>
         on(input, (database) => createDatabase(context, actor, { ...input, database })),
       restart: (actor, target) =>

@@ -45,6 +45,7 @@ export function pairEvidence(policy: MscsPolicy, live: LiveFleet, now: number): 
       isFresh,
       isBlind: status !== null && status.view.engineBlind !== null,
       ageMs: now - (reportedAt ?? now),
+      postgres: status?.readiness?.postgres,
     })),
     failovers: best
       ? newestFailovers(reports, best.from, live).map((record) => ({

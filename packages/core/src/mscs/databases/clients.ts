@@ -50,7 +50,7 @@ export function hbaLines(clients: readonly string[]): string[] {
 }
 
 function matches(rule: ClientRule, client: Client, own: readonly Cidr[]): boolean {
-  const { address, user, database } = client;
+  const { address } = client;
   const networks = {
     samenet: own,
     samehost: own.map((one) => ({ ...one, prefixLength: one.address.includes(":") ? 128 : 32 })),
@@ -59,13 +59,20 @@ function matches(rule: ClientRule, client: Client, own: readonly Cidr[]): boolea
     address === null
       ? rule.method !== "reject" && !/^(127\.|::1\/|samehost$)/.test(rule.from)
       : rule.from === "all" || networks.some((network) => network !== null && inSubnet(address, network));
+  return (client.hasTls || !rule.needsTls) && isFor(rule, client) && isFrom;
+}
+
+function isFor(rule: ClientRule, { user, database }: Pick<Client, "user" | "database">): boolean {
   const databases = rule.databases.map((name) => (name === "sameuser" ? user : name));
   return (
-    (client.hasTls || !rule.needsTls) &&
     databases.some((name) => name === "all" || name === database) &&
-    rule.users.some((name) => name === "all" || name === user) &&
-    isFrom
+    rule.users.some((name) => name === "all" || name === user)
   );
+}
+
+/** Whether the admin has decided about this login, from whichever address. */
+export function hasLineFor(lines: readonly string[], login: Pick<Client, "user" | "database">): boolean {
+  return lines.map(readClientRule).some((rule) => typeof rule !== "string" && isFor(rule, login));
 }
 
 export type Lockout = "no-line" | "no-certificate" | "no-password" | "md5-password";

@@ -7,6 +7,7 @@ import {
   optional,
   required,
 } from "../../fleet/index.ts";
+import { reportedSetting } from "../readiness/postgres-settings.ts";
 import { readClientRule } from "./clients.ts";
 import { isReservedSetting, settingNamePattern } from "./setting-names.ts";
 
@@ -25,6 +26,8 @@ export const secretOnly = {
   values: "a [named secret](../guides/secrets.md)",
 } as const;
 
+const readOnlySetting = "default_transaction_read_only";
+
 function checkSettings(written: Record<string, unknown>): FieldError[] {
   const names = Object.keys(written);
   return names.flatMap((name, index): FieldError[] => {
@@ -38,6 +41,14 @@ function checkSettings(written: Record<string, unknown>): FieldError[] {
       return error(`Bulkhead sets ${name} itself`, "Remove it. Replication and failover depend on it.");
     if (names.findIndex((other) => other.toLowerCase() === name.toLowerCase()) < index)
       return error(`${name} is set twice`, "Keep one of them.");
+    if (
+      name.toLowerCase() === readOnlySetting &&
+      reportedSetting(readOnlySetting, String(written[name])) !== null
+    )
+      return error(
+        `${name} would make every write fail`,
+        `Remove it. To make one user read-only, run in psql: ALTER ROLE NAME SET ${readOnlySetting} = on;`,
+      );
     return /[\n\r]/.test(String(written[name])) ? error(`${name} has a line break`, "Write one line.") : [];
   });
 }

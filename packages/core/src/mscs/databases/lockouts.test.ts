@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { type ClientSession, lockoutFindings, RecentClients } from "./lockouts.ts";
+import { type ClientSession, hostLockouts, lockoutFindings, RecentClients } from "./lockouts.ts";
 
 const from = (host: number): ClientSession => ({
   address: `192.0.2.${host}`,
@@ -10,13 +10,20 @@ const from = (host: number): ClientSession => ({
 });
 const planned = ["host all all 192.0.2.1/32 md5"];
 
-function errorsOf(recent: ClientSession[], connected: ClientSession[], applied: string[] = []): boolean[] {
-  const known = { connected, recent, passwords: { app: "scram" } as const, own: [] };
-  return lockoutFindings({ planned, applied }, known).map(({ severity }) => severity === "error");
+const passwords = { app: "scram" } as const;
+const login = { user: "app", database: "shop" };
+
+function errorsOf(recent: ClientSession[], connected: ClientSession[], applied: string[] = []): string[] {
+  return lockoutFindings({ planned, applied }, { connected, recent, owners: [], passwords, own: [] })
+    .filter(({ severity }) => severity === "error")
+    .map(({ message }) => message);
 }
 
-it("refuses to lock out a connected client, and warns about an earlier one", () => {
-  expect(errorsOf([1, 2, 3].map(from), [1, 3].map(from))).toEqual([true, false]);
+it("refuses to lock out a client, whether it is connected or idle", () => {
+  expect(errorsOf([1, 2, 3].map(from), [1, 3].map(from))).toEqual([
+    expect.stringContaining("is connected to shop from 192.0.2.3"),
+    expect.stringContaining("was recently connected to shop from 192.0.2.2"),
+  ]);
 });
 
 it("ignores a client that is already locked out, or whose user is gone", () => {
@@ -24,9 +31,35 @@ it("ignores a client that is already locked out, or whose user is gone", () => {
   expect(errorsOf([{ ...from(2), user: "constructor" }], [])).toEqual([]);
 });
 
-it("sums up the clients after the tenth, without losing an error", () => {
+it("sums up the clients after the tenth", () => {
   const recent = Array.from({ length: 15 }, (_, index) => from(index + 2));
-  expect(errorsOf(recent, [from(2)])).toEqual([...Array<boolean>(10).fill(false), true]);
+  expect(errorsOf(recent, [from(2)]).slice(10)).toEqual(["5 more clients could not log in again."]);
+});
+
+it.each([
+  ["host other other all md5", 1],
+  ["host shop app 192.0.2.0/24 md5", 0],
+  ["host shop app samehost md5", 0],
+  ["host shop app all reject", 0],
+])("needs a line for an owner that was never seen: %s", (line, count) => {
+  const known = { connected: [], recent: [], owners: [login], passwords, own: [] };
+  expect(lockoutFindings({ planned: [line], applied: [] }, known)).toHaveLength(count);
+});
+
+it("refuses to lock out a host of the application, unless another of its logins still works", () => {
+  const hosts = [1, 2].map((n) => ({
+    address: `192.0.2.${n}`,
+    logins: [login, { user: "b", database: "b" }],
+  }));
+  expect(hostLockouts({ planned, applied: [] }, hosts, [])).toMatchObject([
+    {
+      severity: "error",
+      message: expect.stringContaining("The application at 192.0.2.2"),
+      fix: expect.stringContaining("host shop app 192.0.2.2/32"),
+    },
+  ]);
+  expect(hostLockouts({ planned: ["host b b all md5"], applied: [] }, hosts, [])).toEqual([]);
+  expect(hostLockouts({ planned, applied: planned }, hosts, [])).toEqual([]);
 });
 
 it("forgets a client after a week", () => {

@@ -1,8 +1,8 @@
 /** Remembers who connects to a database, and finds the clients that planned lines of pg_hba.conf would lock out. */
-import { error, type Finding, warning } from "../../fixes/finding.ts";
+import { error, type Finding } from "../../fixes/finding.ts";
 import { type Cidr, canonicalAddress, defineMessages, getOwn } from "../../fleet/index.ts";
 import { plural } from "../../format/format.ts";
-import { type Client, explainLockout, type Lockout, lockoutOf } from "./clients.ts";
+import { type Client, explainLockout, hasLineFor, type Lockout, lockoutOf } from "./clients.ts";
 import { findingsOf } from "./move-in/findings.ts";
 
 export type ClientSession = Omit<Client, "password"> & { address: string };
@@ -39,46 +39,98 @@ export interface KnownClients {
   connected: readonly ClientSession[];
   /** They include the connected ones. */
   recent: readonly ClientSession[];
+  /** Each database with its owner, unless that is a superuser or cannot log in with a password. */
+  owners: readonly Login[];
   /** How the password is stored, for each user that can still log in. */
   passwords: Record<string, Client["password"]>;
   /** The server's own addresses. */
   own: readonly Cidr[];
 }
 
+type Login = Pick<Client, "user" | "database">;
+type Lines = Record<"planned" | "applied", readonly string[]>;
+
 const say = defineMessages({
   "locked-out": (lockout: Lockout, client: Client, isConnected: boolean) => {
     const { cause, fix } = explainLockout(lockout, client);
-    return (isConnected ? error : warning)(
-      `${client.user} ${isConnected ? "is" : "was recently"} connected to ${client.database} from ${client.address}, and could not log in again: ${cause}.`,
+    const { user, database, address } = client;
+    const who =
+      address === null
+        ? `${user} owns the database ${database}`
+        : `${user} ${isConnected ? "is" : "was recently"} connected to ${database} from ${address}`;
+    const onPurpose =
+      address === null ? ` To lock it out on purpose, add "host ${database} ${user} all reject".` : "";
+    return error(`${who}, and could not log in again: ${cause}.`, `${fix}${onPurpose}`);
+  },
+  "more-locked-out": (count: number) =>
+    error(`${plural(count, "more client")} could not log in again.`, "Admit their networks too."),
+  "host-locked-out": (lockout: Lockout, client: Client) => {
+    const { cause, fix } = explainLockout(lockout, client);
+    return error(
+      `The application at ${client.address} could not log in to ${client.database} as ${client.user}: ${cause}.`,
       fix,
     );
   },
-  "more-locked-out": (count: number, isConnected: boolean) =>
-    (isConnected ? error : warning)(
-      `${plural(count, "more client")} could not log in again.`,
-      "Admit their networks too.",
-    ),
 });
 
-/** A client that is connected now is an error. One that was seen earlier is a warning. */
+/** A client that was never seen may have TLS and a certificate. */
+const unseen = { hasTls: true, hasCertificate: true } as const;
+
+/** An idle application has no session, and a brief one is never sampled. So a database's owner counts as a client too, from any machine. */
 export function lockoutFindings(
-  { planned, applied }: Record<"planned" | "applied", readonly string[]>,
-  { connected, recent, passwords, own }: KnownClients,
+  { planned, applied }: Lines,
+  { connected, recent, owners, passwords, own }: KnownClients,
 ): Finding[] {
   const connectedKeys = new Set(connected.map(keyOf));
-  const lockedOut = recent.toReversed().flatMap((session) => {
+  const isSeen = ({ user, database }: Login): boolean =>
+    recent.some((one) => one.user === user && one.database === database);
+  const candidates = [
+    ...recent.toReversed().map((session) => ({
+      ...session,
+      address: canonicalAddress(session.address) ?? session.address,
+      isConnected: connectedKeys.has(keyOf(session)),
+    })),
+    ...owners
+      .filter((owner) => !isSeen(owner))
+      .map((owner) => ({ ...owner, ...unseen, address: null, isConnected: false })),
+  ];
+  const lockedOut = candidates.flatMap(({ isConnected, ...session }) => {
     const password = getOwn(passwords, session.user);
     if (password === undefined) return [];
-    const client = { ...session, address: canonicalAddress(session.address) ?? session.address, password };
+    const client = { ...session, password };
     const lockout = lockoutOf(planned, client, own);
     // A session can outlive the line that admitted it. Undoing that change must stay possible.
     if (lockout === null || lockoutOf(applied, client, own) !== null) return [];
-    return { lockout, client, isConnected: connectedKeys.has(keyOf(session)) };
+    return client.address === null && hasLineFor(planned, client)
+      ? []
+      : say("locked-out", lockout, client, isConnected);
   });
   const rest = lockedOut.splice(findingsMax);
-  const isRestConnected = rest.some(({ isConnected }) => isConnected);
-  return findingsOf([
-    ...lockedOut.map(({ lockout, client, isConnected }) => say("locked-out", lockout, client, isConnected)),
-    ...(rest.length > 0 ? [say("more-locked-out", rest.length, isRestConnected)] : []),
-  ]);
+  return findingsOf([...lockedOut, ...(rest.length > 0 ? [say("more-locked-out", rest.length)] : [])]);
+}
+
+/** A front host whose application uses the database. */
+export interface ApplicationHost {
+  /** The one from which it reaches the database. */
+  address: string;
+  /** It needs at least one of them. */
+  logins: readonly Login[];
+}
+
+/** The fleet file says who connects from these hosts, so this needs no session. */
+export function hostLockouts(
+  { planned, applied }: Lines,
+  hosts: readonly ApplicationHost[],
+  own: readonly Cidr[],
+): Finding[] {
+  const lockedOut = hosts.flatMap(({ address, logins }) => {
+    const admitted = logins
+      .map((login): Client => ({ ...login, ...unseen, address, password: "scram" }))
+      .filter((client) => lockoutOf(applied, client, own) === null);
+    const [first] = admitted;
+    const lockout =
+      first && admitted.every((client) => lockoutOf(planned, client, own)) && lockoutOf(planned, first, own);
+    return first && lockout ? say("host-locked-out", lockout, first) : [];
+  });
+  return findingsOf(lockedOut.slice(0, findingsMax));
 }

@@ -3,8 +3,17 @@ import * as z from "zod";
 import { count, longValue, name, rows, sentence } from "../../fleet/schema-parts.ts";
 import { backupAnswers, backupRequests } from "../backups/messages.ts";
 import { mscsPolicy } from "../types.ts";
-import { target, time, word } from "./message-parts.ts";
+import { blocker, lockQueue, target, time, word } from "./message-parts.ts";
 import { settingNamePattern } from "./setting-names.ts";
+
+/** Process IDs are reused, so the start times say which session and query are meant. A null `queryAt` is any query. */
+const sessionSignal = z.object({
+  signal: z.enum(["cancel", "terminate"]),
+  pid: count.max(2 ** 31 - 1),
+  connectedAt: time,
+  queryAt: time.nullable(),
+});
+export type SessionSignal = z.infer<typeof sessionSignal>;
 
 export const databaseRequest = z.discriminatedUnion("ask", [
   z.object({ ask: z.literal("status"), ...target }),
@@ -19,6 +28,9 @@ export const databaseRequest = z.discriminatedUnion("ask", [
   z.object({ ask: z.literal("sessionState"), ...target }),
   /** Cancels a statement of these sessions that has waited `limitMs` for a lock, if others wait behind it. Needs agent level 2. */
   z.object({ ask: z.literal("limitLockWaits"), ...target, application: z.string().max(256), limitMs: count }),
+  /** Both need agent level 2. Without `hasText`, no query text leaves the server. */
+  z.object({ ask: z.literal("activity"), ...target, hasText: z.boolean() }),
+  z.object({ ask: z.literal("signal"), ...target, ...sessionSignal.shape }),
   z.object({ ask: z.literal("source"), ...target }),
   /** Compares the node with its declared source. Needs agent level 2. */
   z.object({ ask: z.literal("compare"), ...target, before: z.enum(["copy", "cutover"]) }),
@@ -86,16 +98,54 @@ const lockWait = z.object({
   isCanceled: z.boolean(),
   /** The other sessions that wait behind it. */
   queued: count,
-  /** The oldest transaction in its way. A prepared transaction has the process ID 0. */
-  blocker: z.object({
-    pid: count,
-    user: name.nullable(),
-    application: name.nullable(),
-    isIdle: z.boolean(),
-    transactionS: count.nullable(),
-  }),
+  blocker,
 });
 export type LockWait = z.infer<typeof lockWait>;
+
+const session = z.object({
+  pid: count,
+  connectedAt: time,
+  /** Null for autovacuum. */
+  user: name.nullable(),
+  database: name.nullable(),
+  application: name.nullable(),
+  address: name.nullable(),
+  state: z.enum(["running", "in-transaction", "idle"]),
+  /** How long it has been in that state. */
+  stateS: count,
+  transactionS: count.nullable(),
+  /** What a running query waits for, in PostgreSQL's words, such as `Lock: relation`. */
+  wait: name.nullable(),
+  /** The process that it waits for directly. 0 is a prepared transaction. */
+  blockedBy: count.nullable(),
+  queryAt: time.nullable(),
+  /** The running query, or else the last one. Null for a role that may not read it. */
+  query: sentence.nullable(),
+});
+export type DatabaseSession = z.infer<typeof session>;
+
+const statement = z.object({
+  user: name.nullable(),
+  database: name.nullable(),
+  calls: count,
+  totalMs: count,
+  /** Its part of the time of all statements, from 0 to 1. */
+  share: z.number().min(0).max(1),
+  query: sentence.nullable(),
+});
+export type CostlyStatement = z.infer<typeof statement>;
+
+const activity = z.object({
+  /** The longest first. */
+  queues: rows(lockQueue),
+  /** Blockers come first, and idle sessions last. There are `sessionCount`, which can be more than are listed. */
+  sessions: rows(session),
+  sessionCount: count,
+  /** Those with the most execution time since the statistics were reset. Null if pg_stat_statements is not loaded, or with `statementsError`. */
+  statements: rows(statement).nullable(),
+  statementsError: sentence.nullable(),
+});
+export type DatabaseActivity = z.infer<typeof activity>;
 
 const nothing = z.object({});
 
@@ -110,6 +160,13 @@ export const databaseAnswers = {
   create: z.object({ loginError: sentence.nullable(), hasFleetCertificate }),
   sessionState,
   limitLockWaits: z.object({ waits: rows(lockWait) }),
+  activity,
+  /** `committing`: its commit waits for the replica. `finished`: it no longer runs that query. */
+  signal: z.object({
+    result: z.enum(["sent", "gone", "finished", "committing"]),
+    user: name.nullable(),
+    database: name.nullable(),
+  }),
   source,
   compare: z.object({
     findings: rows(finding),

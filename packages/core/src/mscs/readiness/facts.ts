@@ -4,6 +4,7 @@
  */
 import * as z from "zod";
 import { count, longValue, name, rows, sentence } from "../../fleet/schema-parts.ts";
+import { lockQueue, readOnly } from "../databases/message-parts.ts";
 
 /** A missing prerequisite on this node. `text` and `fix` are sentences without the final period. */
 const missingPrerequisite = z.object({
@@ -64,6 +65,9 @@ const postgres = z.object({
   isArchivingFailing: z.boolean(),
   /** The indexes that were built with another collation version. `names` has the first few. */
   outdatedIndexes: rows(z.object({ database: name, names: rows(longValue), total: count })).exactOptional(),
+  /** What keeps the clients of a primary from working: the longest queue that has lasted, and databases that take no writes. */
+  lockQueue: lockQueue.exactOptional(),
+  readOnly: readOnly.exactOptional(),
 });
 export type PostgresFacts = z.infer<typeof postgres>;
 

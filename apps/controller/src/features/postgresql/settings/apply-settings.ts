@@ -99,13 +99,14 @@ async function findHarm(
   work: DatabaseWork,
 ): Promise<DatabaseOutcome | null> {
   const service = () => verifier.of(pair.cluster).find((one) => one.id === id);
-  const isServing = (): boolean =>
-    service()?.affectsClients === false && service()?.outside?.state !== "pending";
+  // A client holds that lock, so a rollback would not help.
+  const isHarmed = (): boolean | undefined => service()?.affectsClients && service()?.cause !== "lock-waits";
+  const isServing = (): boolean => isHarmed() === false && service()?.outside?.state !== "pending";
   await work.save({ activity: sayRestart("verifying", id) });
   verifier.recheck(id);
   await work.job.until(isServing, { withinMs: serveWithinMs, everyMs });
   const last = service();
-  return last?.affectsClients
+  return last && isHarmed()
     ? { result: "harmed", message: sayRestart("not-serving", id, last.reason) }
     : null;
 }

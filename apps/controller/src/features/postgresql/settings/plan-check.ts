@@ -2,6 +2,7 @@
 
 import { createRefusal, isSameJson, type Refusal, type RefusalText, render } from "@bulkhead/core/fleet";
 import {
+  type Database,
   type DeclaredChange,
   databaseIn,
   databaseObjects,
@@ -9,6 +10,7 @@ import {
   type MscsPolicy,
   type Source,
 } from "@bulkhead/core/mscs";
+import { hostLockouts } from "@bulkhead/core/mscs/database-agent";
 import { type Plan, withoutEmptyGroups } from "@bulkhead/core/plan";
 import { type Finding, readFinding } from "@bulkhead/core/problems";
 import { secretMasker } from "@bulkhead/core/secrets";
@@ -17,6 +19,7 @@ import { askDatabase } from "../../nodes/ask-database.ts";
 import { observe } from "../catalog.ts";
 import type { PostgresqlContext } from "../context.ts";
 import { say } from "../messages.ts";
+import { applicationHosts, networksOf } from "./application-hosts.ts";
 
 /** A node creates and starts a scratch server, and may connect to the source. */
 const timeoutMs = 50_000;
@@ -25,14 +28,14 @@ export async function checkDatabases(context: PostgresqlContext, plan: Plan): Pr
   const deployed = mscsPairs(context.fleetCache.applied?.plan);
   const checks = mscsPairs(plan).flatMap((pair) => {
     const before = deployed.find(({ cluster }) => cluster === pair.cluster);
-    return declaredChanges(before, pair).map((change) => checkChange(context, pair, change));
+    return declaredChanges(before, pair).map((change) => checkChange(context, { plan, pair }, change));
   });
   return (await Promise.all(checks)).flat();
 }
 
 async function checkChange(
   context: PostgresqlContext,
-  pair: MscsPolicy,
+  { plan, pair }: { plan: Plan; pair: MscsPolicy },
   change: DeclaredChange,
 ): Promise<Refusal[]> {
   const database = databaseIn(pair, change);
@@ -68,7 +71,21 @@ async function checkChange(
   const unchecked = answers.flatMap(({ node, answer }) =>
     answer.ok ? [] : refusal("warn", render(say("unchecked", database.id, node, answer.message))),
   );
-  return [...merged, ...unchecked];
+  const lockedOut = (await lockedOutHosts(context, { plan, database }, change)).map((finding) =>
+    refusal(finding.severity, render(say("locked-out", database.id, finding))),
+  );
+  return [...merged, ...lockedOut, ...unchecked];
+}
+
+async function lockedOutHosts(
+  context: PostgresqlContext,
+  { plan, database }: { plan: Plan; database: Database },
+  { before, clients }: DeclaredChange,
+): Promise<Finding[]> {
+  if (!before || isSameJson(before.clients, clients)) return [];
+  await context.readings.read(database);
+  const lines = { planned: clients, applied: before.clients };
+  return hostLockouts(lines, applicationHosts(context, plan, database), networksOf(context, database));
 }
 
 /** A source that is down, as it is after a cutover, must not block other changes, a new value of its password, or what the admin accepts. */

@@ -153,6 +153,10 @@ export class FakePair {
         subscriptions: [],
       });
     }
+    if (request.ask === "activity")
+      return ok({ queues: [], sessions: [], sessionCount: 0, statements: null, statementsError: null });
+    if (request.ask === "signal")
+      return ok({ result: request.pid === 7 ? "sent" : "gone", user: "app", database: "shop" });
     if (request.ask === "create")
       return ok({ loginError: null, hasFleetCertificate: this.hasFleetCertificate });
     if (request.ask !== "restartReplica") return { code: "failed", message: "unknown" };
