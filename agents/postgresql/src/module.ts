@@ -33,6 +33,7 @@ import {
 } from "./server/database.ts";
 import { stateDirectoryOf } from "./server/layout.ts";
 import type { Machine } from "./server/machine.ts";
+import { retirePassword, setPassword } from "./server/passwords.ts";
 
 type CheckRequest = Extract<DatabaseRequest, { ask: "check" }>;
 
@@ -119,6 +120,11 @@ export function createDatabaseModule(machine: Machine): DatabaseModule {
       case "create":
         if (!password) throw new Error("The request has no password.");
         return createUser(machine, targetOf(request), { ...request, password });
+      case "setPassword":
+        if (!password) throw new Error("The request has no password.");
+        return setPassword(machine, targetOf(request), { ...request, password });
+      case "retirePassword":
+        return retirePassword(machine, targetOf(request), request).then(() => ({}));
       default:
         return answerBackupRequest(backupsOf(applied), request);
     }

@@ -89,6 +89,8 @@ async function createDatabase(page: Page): Promise<void> {
   ]);
   expect(stdout.trim(), stderr).toBe(name);
   await page.keyboard.press("Escape");
+  await expect(dialog).toContainText("Copy the connection string first");
+  await button(dialog, "Close").last().click();
   await expect(page.getByRole("table", { name: "Databases" })).toContainText(name, slow);
   await expect(page.locator("body")).not.toContainText(new URL(uri).password);
 }

@@ -100,6 +100,13 @@ export interface CreatedDatabase {
   secret?: string;
   /** Null if the new user could log in at the group's address. */
   loginError: string | null;
+  /** The lines to add to the database's `clients`, without which the web hosts cannot log in as this user. */
+  missingClients?: string[];
+}
+
+export interface ChangedPassword extends CreatedDatabase {
+  /** The ID of the job that retires the previous password. Null if no application has the connection string, and that has happened. */
+  job: string | null;
 }
 
 export interface RestorePlan {
@@ -138,6 +145,7 @@ export interface DatabasesContext {
     actor: Actor,
     request: DatabaseTarget & { name: string; isForReplication: boolean },
   ): Outcome<CreatedDatabase>;
+  changePassword(actor: Actor, request: DatabaseTarget & { name: string }): Outcome<ChangedPassword>;
   restart(actor: Actor, target: DatabaseTarget): StartedJob;
   enableChecksums(actor: Actor, target: DatabaseTarget): StartedJob;
 }

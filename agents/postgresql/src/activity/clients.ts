@@ -2,7 +2,7 @@
 
 import type { Finding } from "@bulkhead/core/finding";
 import { parseCidr } from "@bulkhead/core/fleet";
-import type { Client } from "@bulkhead/core/mscs";
+import { alternateSuffix, type Client } from "@bulkhead/core/mscs";
 import {
   type ClientSession,
   type KnownClients,
@@ -28,12 +28,18 @@ interface Logins {
   passwords: Record<string, Client["password"]>;
 }
 
-const loginsSql = (users: readonly string[]): string => `SELECT json_build_object('sessions', ${sessionsSql},
-  'owners', ARRAY(SELECT json_build_object('user', rolname, 'database', datname) FROM pg_database JOIN pg_authid a ON a.oid = datdba
+/** Of a user's two logins, one has the password. */
+const rolesSql = `roles AS (SELECT oid, rolname, rolsuper, rolcanlogin,
+  coalesce(rolpassword, max(rolpassword) OVER (PARTITION BY regexp_replace(rolname, ${literal(`\\${alternateSuffix}$`)}, ''))) AS rolpassword FROM pg_authid)`;
+
+const loginsSql = (
+  users: readonly string[],
+): string => `WITH ${rolesSql} SELECT json_build_object('sessions', ${sessionsSql},
+  'owners', ARRAY(SELECT json_build_object('user', rolname, 'database', datname) FROM pg_database JOIN roles a ON a.oid = datdba
     WHERE datallowconn AND NOT datistemplate AND NOT rolsuper AND rolpassword IS NOT NULL ORDER BY datname),
   'passwords', (SELECT coalesce(json_object_agg(rolname,
       CASE WHEN rolpassword IS NULL THEN 'none' WHEN rolpassword LIKE 'md5%' THEN 'md5' ELSE 'scram' END), '{}')
-    FROM pg_authid WHERE rolcanlogin
+    FROM roles WHERE rolcanlogin
       AND (rolname IN (SELECT usename FROM pg_stat_activity) OR oid IN (SELECT datdba FROM pg_database)
         OR rolname = ANY (ARRAY[${users.map(literal).join()}]::name[]))))`;
 

@@ -1,39 +1,18 @@
 /** Creates an application's user and database, or the user with which another pair follows this one. */
 
-import { createHmac, hash, pbkdf2Sync, randomBytes } from "node:crypto";
 import type { DatabaseAnswer } from "@bulkhead/core/mscs";
 import { sqlIdentifier } from "@bulkhead/core/mscs/database-agent";
 import type { Execution } from "@bulkhead/runtime";
-import { caFileOf, usesCertificateSql } from "./certificate.ts";
+import { usesCertificateSql } from "./certificate.ts";
 import { type PairDatabase, runningLayout } from "./database.ts";
+import { changeRoles, scramVerifier, tryLogin } from "./logins.ts";
 import type { Machine } from "./machine.ts";
-import { errorOf, literal, queryLocally, runLocally, runRemotely } from "./psql.ts";
+import { errorOf, literal, queryLocally } from "./psql.ts";
 
 export interface NewUser {
   name: string;
   password: string;
   isForReplication: boolean;
-}
-
-const iterations = 4096;
-
-/** A failed statement would be logged, and the log would have the password's hash. */
-const options = [
-  "statement_timeout=20s",
-  "lock_timeout=5s",
-  "default_transaction_read_only=off",
-  "log_min_error_statement=panic",
-  "log_min_duration_sample=-1",
-  "log_transaction_sample_rate=0",
-];
-
-/** The server gets only this hash (RFC 5803). */
-function scramVerifier(password: string): string {
-  const salt = randomBytes(16);
-  const salted = pbkdf2Sync(password.normalize("NFKC"), salt, iterations, 32, "sha256");
-  const key = (name: string): Buffer => createHmac("sha256", salted).update(name).digest();
-  const keys = `${hash("sha256", key("Client Key"), "base64")}:${key("Server Key").toString("base64")}`;
-  return `SCRAM-SHA-256$${iterations}:${salt.toString("base64")}$${keys}`;
 }
 
 /**
@@ -74,8 +53,7 @@ export async function createUser(
     throw new Error(
       `The ${found.hasUser ? "user" : "database"} ${name} already exists. Choose another name.`,
     );
-  const run = (sql: string): Promise<Execution> =>
-    runLocally(machine.run, layout, { sql, options, timeoutMs: 25_000 });
+  const run = (sql: string): Promise<Execution> => changeRoles(machine, layout, sql);
   const user = sqlIdentifier(name);
   const rights = isForReplication ? "LOGIN REPLICATION IN ROLE pg_monitor" : "LOGIN";
   const role = await run(`CREATE ROLE ${user} ${rights} PASSWORD ${literal(scramVerifier(password))}`);
@@ -86,17 +64,13 @@ export async function createUser(
     await run(`DROP ROLE ${user}`);
     throw new Error(`Cannot create the database ${name}: ${errorOf(database)}.`);
   }
-  const [host = "localhost"] = target.group.resources.flatMap((one) =>
-    one.type === "ipAddress" ? one.address : [],
-  );
   const { hasFleetCertificate } = found;
-  const tls = hasFleetCertificate ? { sslmode: "verify-full", sslrootcert: caFileOf(machine, target) } : {};
-  const base = { host, port: layout.port, user: name, dbname: isForReplication ? "postgres" : name, ...tls };
-  const logins = [{ connection: base, sql: "SELECT 1" }];
-  const replication = { connection: { ...base, replication: "true" }, sql: "IDENTIFY_SYSTEM" };
-  for (const { connection, sql } of isForReplication ? [...logins, replication] : logins) {
-    const login = await runRemotely(machine.run, { programs: layout.programs, connection, password }, sql);
-    if (login.code !== 0) return { loginError: errorOf(login), hasFleetCertificate };
-  }
-  return { loginError: null, hasFleetCertificate };
+  const login = {
+    user: name,
+    database: isForReplication ? "postgres" : name,
+    password,
+    isForReplication,
+    hasFleetCertificate,
+  };
+  return { loginError: await tryLogin(machine, { target, layout }, login), hasFleetCertificate };
 }

@@ -35,6 +35,16 @@ export function addDatabase(program: Command, session: Session): void {
       const created = await createDatabase(session, { ...target, name, isForReplication: replication });
       if (session.json()) print(true, created, String);
     });
+  verb(
+    "password",
+    "give a user a new password, and roll it through the hosts that have its connection string",
+  )
+    .argument("<user>", "the database's user")
+    .option("--yes", skipQuestion, false)
+    .action(async (service: string, name: string, { yes }: { yes: boolean }) => {
+      const { changePassword } = await import("./database/password.ts");
+      await changePassword(session, service, { name, yes });
+    });
   verb("checksums", "enable data checksums on both nodes, with one move")
     .option("--yes", skipQuestion, false)
     .action(async (service: string, { yes }: { yes: boolean }) => {

@@ -1,16 +1,14 @@
 /** Creates a database with its user, and shows the connection string once. */
 import { serviceId, shellWord } from "@bulkhead/core/fleet";
 import { databaseNameHint, databaseNamePattern } from "@bulkhead/core/mscs";
-import { CopyBlock } from "@bulkhead/ui/copy.tsx";
 import { TextField } from "@bulkhead/ui/field.tsx";
-import { Notice } from "@bulkhead/ui/notice.tsx";
 import { useMutation } from "@tanstack/react-query";
 import { type ReactNode, useState } from "react";
-import { ActionFooter } from "../actions/action-footer.tsx";
 import { ActionForm } from "../actions/action-form.tsx";
 import { harmless } from "../actions/effect.ts";
 import { useTRPC } from "../api/trpc.ts";
 import type { DatabaseFormProps } from "./job-form.tsx";
+import { NewLogin, useKeepOpen } from "./new-login.tsx";
 
 export function CreateForm({ target, onClose }: DatabaseFormProps): ReactNode {
   const [typed, setTyped] = useState("");
@@ -18,21 +16,8 @@ export function CreateForm({ target, onClose }: DatabaseFormProps): ReactNode {
   // The cache would keep the password after the dialog has closed.
   const create = useMutation(useTRPC().databases.create.mutationOptions({ gcTime: 0 }));
   const name = typed.trim();
-  if (create.data)
-    return (
-      <div className="grid gap-4">
-        <p>Copy the connection string now. Its password is not stored, and is never shown again.</p>
-        <CopyBlock label="Connection string" text={create.data.uri} />
-        {create.data.loginError === null ? (
-          <Notice role="ok" title={`${name} can log in`} live />
-        ) : (
-          <Notice role="warn" title={`${name} was created, but cannot log in yet`} live>
-            <span className="wrap-anywhere">{create.data.loginError}</span>
-          </Notice>
-        )}
-        <ActionFooter about={target.cluster} onClose={onClose} />
-      </div>
-    );
+  useKeepOpen(create.isPending || create.isSuccess);
+  if (create.data) return <NewLogin name={name} login={create.data} target={target} onClose={onClose} />;
   const id = serviceId(target.cluster, target.group);
   const created = isForReplication
     ? "a user that may replicate"

@@ -39,19 +39,18 @@ export function DatabaseSections({ pair, service }: { pair: MscsCluster; service
   const source = databaseOf(pair, service.name)?.follow;
   const isFollowing = Boolean(view?.following);
   const version = view?.servers.find(({ status }) => status)?.status?.version;
+  const readOnly = isFollowing ? "The database takes no writes until you cut over." : null;
   const part = { target, onOpen: setVerb };
   const actions = (
     <Buttons>
       <ActionLink needs="deploy" size="sm" href={databaseFormPath(target, "settings")}>
         Settings and clients
       </ActionLink>
-      <ActionButton
-        needs="deploy"
-        size="sm"
-        blockedBy={isFollowing ? "The database takes no writes until you cut over." : null}
-        onClick={() => setVerb("create")}
-      >
+      <ActionButton needs="deploy" size="sm" blockedBy={readOnly} onClick={() => setVerb("create")}>
         Create database
+      </ActionButton>
+      <ActionButton needs="deploy" size="sm" blockedBy={readOnly} onClick={() => setVerb("changePassword")}>
+        Change password
       </ActionButton>
       {source ? null : (
         <ActionLink needs="deploy" size="sm" href={databaseFormPath(target, "source")}>

@@ -55,6 +55,7 @@ export const sampleRequests = (
   "databases.activity": [sql, 403, 404],
   "databases.cancel": [{ ...sql, pid: 1, connectedAt: 0 }, 403, 404],
   "databases.terminate": [{ ...sql, pid: 1, connectedAt: 0 }, 403, 404],
+  "databases.changePassword": [{ ...sql, name: "app" }, 403, 404],
   "databases.create": [{ ...sql, name: "app" }, 403, 404],
   "databases.enableChecksums": [sql, 403, 404],
   "databases.restart": [sql, 403, 404],

@@ -71,6 +71,14 @@ export const databases = router({
     .input(target.extend({ name: databaseName, isForReplication: z.boolean().default(false) }))
     .mutation(async ({ ctx, input }) => unwrap(await ctx.databases.create(ctx.actor, input))),
 
+  /** Gives a user a new password, which is returned once. An application that has its connection string restarts with it, host by host. */
+  changePassword: needs("deploy", "pair")
+    .input(target.extend({ name: lineInput(63) }))
+    .mutation(async ({ ctx, input }) => {
+      const { job, ...changed } = unwrap(await ctx.databases.changePassword(ctx.actor, input));
+      return { ...changed, job: job === null ? null : await jobOf(ctx, { id: job }) };
+    }),
+
   /** Restarts the replica, and then moves the database to it. */
   restart: needs("operate", "pair")
     .input(target)

@@ -16,6 +16,7 @@ export const memoryDatabases = (): Pick<ApiContext, "databases" | "databaseJobs"
     activity: none,
     signal: noJob,
     create: noJob,
+    changePassword: noJob,
     restart: noJob,
     enableChecksums: noJob,
   },

@@ -53,6 +53,7 @@ const phrases = new Map<string, Phrase>(
     "database.create": ["create a database user in", "created a database user in"],
     "database.cancel": ["cancel a query in", "canceled a query in"],
     "database.terminate": ["terminate a session of", "terminated a session of"],
+    "database.password": ["change a password in", "changed a password in"],
     "database.checksums": ["enable checksums for", "started to enable checksums for"],
     "database.restart": ["start a restart of", "started a restart of"],
     "deployment.apply": ["apply plan", "started deployment"],

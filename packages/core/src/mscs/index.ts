@@ -68,6 +68,7 @@ export {
   refuseDifferences,
   refuseUnchecked,
 } from "./databases/move-in/verdict.ts";
+export { alternateOf, alternateSuffix } from "./databases/passwords.ts";
 export * from "./databases/readings.ts";
 export * from "./databases/restart.ts";
 export { restartNeed } from "./databases/setting-names.ts";

@@ -25,6 +25,16 @@ export async function createDatabase(
       "stderr",
     );
   writeLine(created.uri);
-  if (created.loginError !== null) writeLine(`The test login failed: ${created.loginError}`, "stderr");
+  writeLoginAdvice(created);
   return created;
+}
+
+export function writeLoginAdvice({ loginError, missingClients = [] }: CreatedDatabase): void {
+  if (loginError !== null) writeLine(`The test login failed: ${loginError}`, "stderr");
+  if (missingClients.length === 0) return;
+  const lines = missingClients.map((line) => `\n  - ${line}`).join("");
+  writeLine(
+    `To admit it from the web hosts, add this to the database's clients in the fleet file:${lines}`,
+    "stderr",
+  );
 }

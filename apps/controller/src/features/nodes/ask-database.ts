@@ -31,7 +31,9 @@ const newerRequests: readonly DatabaseRequest["ask"][] = [
   "limitLockWaits",
   "planRestore",
   "restorable",
+  "retirePassword",
   "room",
+  "setPassword",
   "signal",
   "stanzas",
 ];

@@ -4,6 +4,7 @@ import { type Message, refusalLine, verbatim } from "@bulkhead/core/fleet";
 import type { Database, DatabaseSituation, NamedJob, PairCommand, PairOperation } from "@bulkhead/core/mscs";
 import type { Base } from "../../base/feature.ts";
 import type { CommandsFeature } from "../commands/feature.ts";
+import type { Applier } from "../deployments/apply.ts";
 import { jobLabel, type LockHolder } from "../jobs/job-kind.ts";
 import type { JobRunner } from "../jobs/job-runner.ts";
 import { type AskSources, hasOutdatedAgent } from "../nodes/ask-database.ts";
@@ -19,7 +20,8 @@ export interface PostgresqlContext extends AskSources, Pick<Base, "db" | "clock"
   runner: JobRunner;
   readings: Readings;
   backups: BackupMonitor;
-  namedSecrets: Pick<NamedSecrets, "resolve">;
+  namedSecrets: Pick<NamedSecrets, "resolve" | "usesOf" | "latest">;
+  applier: Applier;
   storeSecret: SecretsFeature["storeSecret"];
   /** The fleet's machines were sent the certificates that a verifying connection string needs. */
   isTlsDeployed(database: Database): boolean;

@@ -22,6 +22,7 @@ import { BackupScheduler } from "./backups/scheduler.ts";
 import { deployedDatabases, observe } from "./catalog.ts";
 import type { PostgresqlContext } from "./context.ts";
 import { JobStarter } from "./jobs/job-starter.ts";
+import { PasswordJob } from "./passwords/password-job.ts";
 import { ReplacementJob } from "./replacement/replacement-job.ts";
 import { refuseStart, replacementWindows } from "./replacement/safeguards.ts";
 import { Readings } from "./servers/readings.ts";
@@ -72,6 +73,7 @@ export async function startPostgresql(
     readings,
     backups,
     verifier,
+    applier: deployments.applier,
     namedSecrets: secrets.namedSecrets,
     storeSecret: secrets.storeSecret,
     isTlsDeployed: ({ nodes }) =>
@@ -79,7 +81,8 @@ export async function startPostgresql(
     mscs: commands.mscs,
     snapshots: status.snapshots,
   };
-  for (const Kind of [RestartJob, ChecksumJob, ReplacementJob, BackupJob]) runner.register(new Kind(context));
+  for (const Kind of [RestartJob, ChecksumJob, PasswordJob, ReplacementJob, BackupJob])
+    runner.register(new Kind(context));
   deployments.applier.checkDatabases = async (plan) =>
     (await Promise.all([checkDatabases(context, plan), checkBackups(context, plan)])).flat();
   deployments.rollouts.applySettings = (change, work) => applySettings(context, change, work);

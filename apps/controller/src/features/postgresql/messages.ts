@@ -58,7 +58,7 @@ export const say = defineMessages({
       : `${name} was not created in ${id}`,
     reason: withPeriod(why),
     fix: isUnknown
-      ? "If the user exists, set its password with psql. Otherwise try again."
+      ? "Try again. If the user exists by then, give it a password with bulkhead database password."
       : "Fix the cause or choose another name, and try again.",
   }),
 });

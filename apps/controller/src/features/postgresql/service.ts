@@ -1,10 +1,12 @@
 /** The `databases` and `databaseJobs` parts of the API context. */
 import type { DatabaseTarget, Missing, Services } from "@bulkhead/api";
 import type { Database } from "@bulkhead/core/mscs";
+import { createSerialQueue } from "@bulkhead/runtime";
 import { backupView, decideBackup } from "./backups/requests.ts";
 import { hasGroup, requireDatabase } from "./catalog.ts";
 import type { PostgresqlContext } from "./context.ts";
 import type { JobStarter } from "./jobs/job-starter.ts";
+import { changePassword } from "./passwords/change-password.ts";
 import { cutOver, follow, planCutover, planFollow } from "./replacement/move-in-requests.ts";
 import { restore, showRestore } from "./replacement/restore-requests.ts";
 import { Activity } from "./servers/activity.ts";
@@ -19,6 +21,7 @@ export function postgresqlServices(
 ): Pick<Services, "databases" | "databaseJobs"> {
   const { fleetCache, starter } = context;
   const activity = new Activity(context);
+  const passwordChanges = createSerialQueue();
   async function on<T>(
     target: DatabaseTarget,
     work: (database: Database) => Promise<T>,
@@ -37,6 +40,10 @@ export function postgresqlServices(
       signal: (actor, input) => on(input, (database) => activity.signal(actor, database, input)),
       create: (actor, input) =>
         on(input, (database) => createDatabase(context, actor, { ...input, database })),
+      changePassword: (actor, input) =>
+        passwordChanges.run(() =>
+          on(input, (database) => changePassword(context, actor, { ...input, database })),
+        ),
       restart: (actor, target) =>
         on(target, (database) => {
           const request = { actor, database, verb: "restart" } as const;

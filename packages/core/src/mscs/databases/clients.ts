@@ -1,5 +1,6 @@
 /** The lines of pg_hba.conf that a fleet file declares, and whether they admit a client that is connected now. */
 import { type Cidr, inSubnet, parseCidr } from "../../fleet/index.ts";
+import { alternateOf } from "./passwords.ts";
 
 const methods = ["scram-sha-256", "md5", "cert", "trust", "reject"] as const;
 const networkWords = ["all", "samenet", "samehost"];
@@ -46,8 +47,19 @@ export function readClientRule(line: string): ClientRule | string {
 /** The last line keeps the admin's own entries from admitting anybody else. It doesn't match replication. */
 export function hbaLines(clients: readonly string[]): string[] {
   if (clients.length === 0) return [];
-  return [...clients.map((line) => line.trim().replaceAll(/\s+/g, " ")), "host all all all reject"];
+  const withLogins = (line: string): string =>
+    line
+      .trim()
+      .split(/\s+/)
+      .map((word, at) => (at === 2 ? loginsOf(word.split(",")).join() : word))
+      .join(" ");
+  return [...clients.map(withLogins), "host all all all reject"];
 }
+
+/** A line for a user also holds for its alternate login. */
+const loginsOf = (users: readonly string[]): string[] => [
+  ...new Set(users.flatMap((user) => [user, (user === "all" ? null : alternateOf(user)) ?? user])),
+];
 
 function matches(rule: ClientRule, client: Client, own: readonly Cidr[]): boolean {
   const { address } = client;
@@ -66,7 +78,7 @@ function isFor(rule: ClientRule, { user, database }: Pick<Client, "user" | "data
   const databases = rule.databases.map((name) => (name === "sameuser" ? user : name));
   return (
     databases.some((name) => name === "all" || name === database) &&
-    rule.users.some((name) => name === "all" || name === user)
+    loginsOf(rule.users).some((name) => name === "all" || name === user)
   );
 }
 

@@ -1,6 +1,6 @@
 /** Remembers who connects to a database, and finds the clients that planned lines of pg_hba.conf would lock out. */
 import { error, type Finding } from "../../fixes/finding.ts";
-import { type Cidr, canonicalAddress, defineMessages, getOwn } from "../../fleet/index.ts";
+import { type Cidr, canonicalAddress, defineMessages, getOwn, inSubnet } from "../../fleet/index.ts";
 import { plural } from "../../format/format.ts";
 import { type Client, explainLockout, hasLineFor, type Lockout, lockoutOf } from "./clients.ts";
 import { findingsOf } from "./move-in/findings.ts";
@@ -133,4 +133,21 @@ export function hostLockouts(
     return first && lockout ? say("host-locked-out", lockout, first) : [];
   });
   return findingsOf(lockedOut.slice(0, findingsMax));
+}
+
+/** The lines that a new login needs for these hosts. Without any host, it needs at least one line. */
+export function missingLines(
+  lines: readonly string[],
+  login: Login,
+  hosts: { addresses: readonly string[]; own: readonly Cidr[] },
+): string[] {
+  const { addresses, own } = hosts;
+  const from = (addresses.length > 0 ? addresses : [null])
+    .filter((address) => lockoutOf(lines, { ...login, ...unseen, address, password: "scram" }, own) !== null)
+    .map((address) =>
+      address === null || own.some((network) => inSubnet(address, network))
+        ? "samenet"
+        : `${address}/${address.includes(":") ? 128 : 32}`,
+    );
+  return [...new Set(from)].map((network) => `host ${login.database} ${login.user} ${network} scram-sha-256`);
 }

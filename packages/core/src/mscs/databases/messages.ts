@@ -25,6 +25,12 @@ export const databaseRequest = z.discriminatedUnion("ask", [
   z.object({ ask: z.literal("checksums"), ...target }),
   /** The new password is sealed. */
   z.object({ ask: z.literal("create"), ...target, name: word, isForReplication: z.boolean() }),
+  /**
+   * Both need agent level 2. `login` is `name` or its alternate, and gets the sealed password. With `inUse`, the other login keeps its
+   * password until `retirePassword`, because an application connects with it to that database.
+   */
+  z.object({ ask: z.literal("setPassword"), ...target, name, login: name, inUse: name.nullable() }),
+  z.object({ ask: z.literal("retirePassword"), ...target, name, login: name }),
   z.object({ ask: z.literal("sessionState"), ...target }),
   /** Cancels a statement of these sessions that has waited `limitMs` for a lock, if others wait behind it. Needs agent level 2. */
   z.object({ ask: z.literal("limitLockWaits"), ...target, application: z.string().max(256), limitMs: count }),
@@ -147,6 +153,9 @@ const activity = z.object({
 });
 export type DatabaseActivity = z.infer<typeof activity>;
 
+/** `loginError` is null if the user could log in at the group's address. */
+const testedLogin = z.object({ loginError: sentence.nullable(), hasFleetCertificate });
+
 const nothing = z.object({});
 
 export const databaseAnswers = {
@@ -156,8 +165,9 @@ export const databaseAnswers = {
   enableChecksums: nothing,
   /** `error` is that of the last attempt since the node has booted. */
   checksums: z.object({ isRunning: z.boolean(), percent: count.nullable(), error: sentence.nullable() }),
-  /** `loginError` is null if the new user could log in at the group's address. */
-  create: z.object({ loginError: sentence.nullable(), hasFleetCertificate }),
+  create: testedLogin,
+  setPassword: testedLogin.extend({ database: name, isForReplication: z.boolean() }),
+  retirePassword: nothing,
   sessionState,
   limitLockWaits: z.object({ waits: rows(lockWait) }),
   activity,

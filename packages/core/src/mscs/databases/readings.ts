@@ -39,6 +39,32 @@ export function connectionUri(
   return `postgresql://${login}@${hosts.join()}/${uriPart(database)}${options && `?${options}`}`;
 }
 
+const uriForm = /^(postgres(?:ql)?:\/\/)([^:@/]+):[^@/]*(@([^/]*)\/([^?]*).*)$/s;
+
+export interface ConnectionString {
+  user: string;
+  /** With their ports. */
+  hosts: string;
+  database: string;
+  withLogin(user: string, password: string): string;
+}
+
+/** An admin may have stored another value, with options of their own. Null unless it is a URI with a password. */
+export function readConnectionUri(uri: string): ConnectionString | null {
+  const [, scheme, user = "", rest = "", hosts = "", database = ""] = uriForm.exec(uri) ?? [];
+  if (scheme === undefined) return null;
+  try {
+    return {
+      user: decodeURIComponent(user),
+      hosts,
+      database: decodeURIComponent(database),
+      withLogin: (...login) => `${scheme}${login.map(uriPart).join(":")}${rest}`,
+    };
+  } catch {
+    return null;
+  }
+}
+
 /** People paste the URI into a shell, so quotes and parentheses are encoded too. */
 const uriPart = (text: string): string =>
   encodeURIComponent(text.replaceAll(/\p{Cs}/gu, "?")).replaceAll(

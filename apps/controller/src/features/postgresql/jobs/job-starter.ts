@@ -10,7 +10,7 @@ import { createSerialQueue } from "@bulkhead/runtime";
 import { eventBy } from "../../../base/audit-events.ts";
 import { refuse } from "../../jobs/job-events.ts";
 import type { PostgresqlContext } from "../context.ts";
-import { inputOf, jobRow, type PlannedJob } from "./stored-job.ts";
+import { inputOf, isPasswordJob, jobRow, type PlannedJob } from "./stored-job.ts";
 
 /** The audit action, and the words that complete "ID cannot be". */
 const requests = {
@@ -44,7 +44,8 @@ export function runningJobOn(
   kind: "backup" | "database",
   { id }: Database,
 ): JobRow | undefined {
-  return runner.running(kind).find(({ row }) => row.subject === id)?.row;
+  // A change of a password can wait long for a host, and is in no other job's way.
+  return runner.running(kind).find(({ row }) => row.subject === id && !isPasswordJob(row))?.row;
 }
 
 export class JobStarter {

@@ -60,6 +60,9 @@ export function isReplacement({ kind, input }: JobRow): boolean {
   return kind === "database" && replacingWork.some((work) => work === (input as JobInput | null)?.work);
 }
 
+export const isPasswordJob = ({ input }: JobRow): boolean =>
+  (input as { changesPassword?: boolean } | null)?.changesPassword === true;
+
 export function stepOf({ steps }: JobRow, ...actions: Action[]): JobStepRow | undefined {
   return steps.find((step) => actions.includes(dataOf(step).action));
 }

@@ -3,7 +3,8 @@ import { randomBytes, randomUUID } from "node:crypto";
 import type { Actor, CreatedDatabase } from "@bulkhead/api";
 import { type AuditEvent, requestedSuffix } from "@bulkhead/core/audit";
 import { createRefusal, type Refusal, type RefusalText, render } from "@bulkhead/core/fleet";
-import { connectionUri, type Database, databaseObjects } from "@bulkhead/core/mscs";
+import { connectionUri, type Database, type DatabaseAnswer, databaseObjects } from "@bulkhead/core/mscs";
+import { missingLines } from "@bulkhead/core/mscs/database-agent";
 import { connectionSecretName, secretMasker } from "@bulkhead/core/secrets";
 import { eventBy, refusalDetail } from "../../../base/audit-events.ts";
 import { refuse } from "../../jobs/job-events.ts";
@@ -11,6 +12,7 @@ import { askDatabase } from "../../nodes/ask-database.ts";
 import { observe } from "../catalog.ts";
 import type { PostgresqlContext } from "../context.ts";
 import { say } from "../messages.ts";
+import { clustersUsing, hostAddresses, networksOf } from "../settings/application-hosts.ts";
 
 /** Copying the template database can wait for a checkpoint. */
 const timeoutMs = 120_000;
@@ -53,12 +55,28 @@ export async function createDatabase(
   }
   await db.audit.append(event("done"));
   void readings.read(database);
-  const { loginError, hasFleetCertificate = false } = answer.value;
-  const login = { database: isForReplication ? "postgres" : name, user: name, password };
+  const login = { database: isForReplication ? "postgres" : name, user: name, password, isForReplication };
+  const secret = connectionSecretName(pair.cluster, group.name, name);
+  return await describeLogin(context, actor, { ...answer.value, ...login, secret, of: database });
+}
+
+interface NewLogin extends DatabaseAnswer<"setPassword"> {
+  of: Database;
+  user: string;
+  password: string;
+  secret: string;
+}
+
+/** Stores the connection string, and finds the lines that the web hosts would need for it. */
+export async function describeLogin(
+  context: PostgresqlContext,
+  actor: Actor,
+  login: NewLogin,
+): Promise<CreatedDatabase> {
+  const { of: database, secret, password, loginError, isForReplication, hasFleetCertificate = false } = login;
   const uri = connectionUri(database, login, {
     verifies: hasFleetCertificate && context.isTlsDeployed(database),
   });
-  const secret = connectionSecretName(pair.cluster, group.name, name);
   // The answer is the only other copy of the password, so a failure here must not lose it.
   const stored = isForReplication
     ? null
@@ -67,9 +85,17 @@ export async function createDatabase(
         .catch((error: unknown) => {
           context.failures.report("store the connection string of a database", error);
         });
+  const { plan } = context.fleetCache.applied ?? {};
+  const addresses = (plan ? clustersUsing(plan, database) : []).flatMap((cluster) =>
+    hostAddresses(context, database, cluster),
+  );
+  const lines = isForReplication
+    ? []
+    : missingLines(database.clients, login, { addresses, own: networksOf(context, database) });
   return {
     uri,
     ...(stored && { secret }),
     loginError: loginError && secretMasker([password])(loginError),
+    ...(lines.length > 0 && { missingClients: lines }),
   };
 }
