@@ -39,7 +39,7 @@ export interface ServiceSnapshot {
 }
 
 export interface Snapshot {
-  services: (ServiceSnapshot & { affectsClients: boolean })[];
+  services: (ServiceSnapshot & { affectsClients: boolean; cause: string; fix: string | null })[];
   problems: {
     code: string;
     key: string;

@@ -15,6 +15,7 @@ import { answerBackupRequest, applyRepositories } from "./backup-requests.ts";
 import type { BackupContext } from "./backups/context.ts";
 import { removeUnusedPasswords, writeDeclaredFiles } from "./declared/files.ts";
 import { Requests } from "./declared/requests.ts";
+import { readTunable } from "./declared/tunable.ts";
 import { checkOwnCopy } from "./move-in/check-copy.ts";
 import { readSourceFacts } from "./move-in/source-facts.ts";
 import { SourceWatch } from "./move-in/source-watch.ts";
@@ -115,6 +116,8 @@ export function createDatabaseModule(machine: Machine): DatabaseModule {
         return readActivity(machine, targetOf(request), request.hasText);
       case "signal":
         return signalSession(machine, targetOf(request), request);
+      case "tunable":
+        return readTunable(machine, targetOf(request));
       case "source":
         return readSourceFacts(machine, targetOf(request));
       case "create":

@@ -2,6 +2,7 @@
 
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { totalmem } from "node:os";
+import { proposeSettings } from "@bulkhead/core/mscs/tuning";
 import { execute, startDialog } from "@bulkhead/runtime";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { createReader } from "./facts/config-files.ts";
@@ -171,6 +172,15 @@ describe.skipIf(!canRunPostgres)("a primary", () => {
     expect(await node.check({ settings, clients: ["hostssl all all all cert"] })).toEqual([]);
   });
 
+  it("accepts the settings that are proposed for it, except those that an admin has chosen", async () => {
+    await node.sql("ALTER DATABASE template1 SET maintenance_work_mem = '70MB'");
+    const settings = proposeSettings([await node.ask("tunable")]);
+    await node.sql("ALTER DATABASE template1 RESET maintenance_work_mem");
+    expect(settings).toMatchObject({ shared_preload_libraries: "pg_stat_statements", log_lock_waits: "on" });
+    expect(settings).not.toHaveProperty("maintenance_work_mem");
+    expect(await node.check({ settings })).toEqual([]);
+  });
+
   it("only warns if PostgreSQL cannot be found", async () => {
     expect(await node.check({ binDir: node.home })).toEqual([
       expect.stringMatching(/^warning: .*is not installed on db-1/),
@@ -180,8 +190,12 @@ describe.skipIf(!canRunPostgres)("a primary", () => {
   it("creates a user and its database, and keeps the password out of arguments and the log", async () => {
     const create = (name: string, isForReplication = false) =>
       node.ask("create", { name, isForReplication }, "s3cr3t'\\ x");
-    expect(await create("Shop.eu")).toEqual({ loginError: null, hasFleetCertificate: false });
-    expect(await create("follower", true)).toEqual({ loginError: null, hasFleetCertificate: false });
+    const hbaLines = ["all", "replication"].flatMap((database) =>
+      ["127.0.0.1/32", "::1/128"].map((from) => `host ${database} all ${from} md5`),
+    );
+    const created = { loginError: null, hasFleetCertificate: false, hbaLines };
+    expect(await create("Shop.eu")).toEqual(created);
+    expect(await create("follower", true)).toEqual(created);
     expect(await node.sql("SELECT datname, datdba::regrole FROM pg_database WHERE oid > 16383")).toBe(
       'Shop.eu|"Shop.eu"\n',
     );

@@ -109,6 +109,6 @@ it("rolls back a setting that stops the server", async () => {
     expect(await applyEdit(declare({ settings }), { exitCode: 1 })).toMatch(/rolled back/i);
   });
   expect((await protectedPair()).primary).toBe(primary);
-  expect(await shown("shared_preload_libraries")).toEqual(["", ""]);
+  expect(await shown("shared_preload_libraries")).toEqual(["pg_stat_statements", "pg_stat_statements"]);
   expect(await typed("bulkhead export")).not.toContain("auto_explain");
 });

@@ -3,6 +3,7 @@ import { sequenceConfig } from "../machines/sequence-config.ts";
 
 export default sequenceConfig(import.meta.dirname, [
   "settings.long.test.ts",
+  "week.long.test.ts",
   "backup.long.test.ts",
   "move-in.long.test.ts",
   "interrupted-restore.long.test.ts",

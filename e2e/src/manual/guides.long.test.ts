@@ -34,7 +34,7 @@ it("sets up the site", async () => {
 });
 
 it("shows the database in the console", () =>
-  inSiteConsole((page) =>
+  inSiteConsole(controller, (page) =>
     screenshot(page, {
       path: "/services?id=data%2Fsql",
       text: /db-2, synchronous/,

@@ -1,14 +1,13 @@
-/** Opens the console of the example site, whose controller runs on a lab node. */
+/** Opens the console of a site whose controller runs on a lab node. */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer } from "node:net";
 import type { Page } from "@playwright/test";
 import { sh } from "../machines/first-site.ts";
 import { runOn, sharedFile } from "../machines/installed.ts";
 import { inConsole } from "./browser.ts";
-import { controller } from "./site.ts";
 
 /** The lab has no route to this machine, so the connections pass through a socket in the node's shared directory. */
-async function startRelay(): Promise<{ port: number; close(): void }> {
+async function startRelay(controller: string): Promise<{ port: number; close(): void }> {
   const socket = "--socket-property=SocketMode=0600 --socket-property=ListenStream=/run/lab/console.sock";
   await sh(controller, `systemd-run ${socket} /usr/lib/systemd/systemd-socket-proxyd 127.0.0.1:7700`);
   const server = createServer((browser) => {
@@ -21,9 +20,9 @@ async function startRelay(): Promise<{ port: number; close(): void }> {
   return { port: (server.address() as AddressInfo).port, close: () => server.close() };
 }
 
-export async function inSiteConsole(use: (page: Page) => Promise<void>): Promise<void> {
+export async function inSiteConsole(controller: string, use: (page: Page) => Promise<void>): Promise<void> {
   const [link = ""] = /https:\S+/.exec(await runOn(controller, "bulkhead server setup-link")) ?? [];
-  const relay = await startRelay();
+  const relay = await startRelay(controller);
   try {
     await inConsole({ link, port: relay.port }, use);
   } finally {

@@ -100,8 +100,8 @@ export interface CreatedDatabase {
   secret?: string;
   /** Null if the new user could log in at the group's address. */
   loginError: string | null;
-  /** The lines to add to the database's `clients`, without which the web hosts cannot log in as this user. */
-  missingClients?: string[];
+  /** The lines without which the web hosts cannot log in. They belong in `clients` if those are declared, and otherwise in pg_hba.conf. */
+  missingClients?: { lines: string[]; isDeclared: boolean };
 }
 
 export interface ChangedPassword extends CreatedDatabase {

@@ -69,6 +69,7 @@ const allowed: Record<string, readonly string[]> = {
   "agents/node": [
     "core/fields",
     "core/fleet",
+    "core/mscs/tuning",
     "core/firewall",
     "core/keepalived",
     "core/names",
@@ -122,7 +123,7 @@ const allowed: Record<string, readonly string[]> = {
     "pacemaker",
     "types:core",
   ],
-  e2e: ["testkit", "core/fleet", "core/doctor/coverage", "core/problems"],
+  e2e: ["testkit", "core/fleet", "core/doctor/coverage", "core/mscs/tuning", "core/problems"],
   scripts: ["spec", "tidy/source"],
 };
 

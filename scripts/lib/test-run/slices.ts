@@ -394,6 +394,15 @@ export const slices: readonly Part[] = [
       programs: systemBuilder,
     }),
   ),
+  slice(
+    "database-week",
+    "Locks, slow queries and passwords, with commands and in a browser, under a write load",
+    {
+      folder: "databases",
+      files: ["week.long"],
+      programs: { ...systemBuilder, ...headlessBrowser },
+    },
+  ),
   slice("application", "MediaWiki moves in by the guide, and is used through faults", {
     folder: "application",
     files: ["wiki.long"],

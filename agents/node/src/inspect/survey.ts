@@ -14,6 +14,7 @@ import { whoAnswers } from "../machine/network.ts";
 import { postgresClusters, preparedServices } from "../machine/software.ts";
 import { localAddresses } from "../machine/system.ts";
 import { listeningServers } from "./servers.ts";
+import { surveyTunable } from "./tunable.ts";
 import { upstreamUnits } from "./upstreams.ts";
 import { firstUrl, probedAddress, visitSite } from "./visit.ts";
 
@@ -39,6 +40,7 @@ export async function surveyMachine(
   const own = address && probedAddress(localAddresses(), address, vips);
   const first = firstUrl(url, servers);
   const role = loadRole(nodePaths(root).role);
+  const tunable = await surveyTunable(root);
   const data: Survey = {
     preparedFor: preparedServices(root),
     ...(role && { role }),
@@ -53,6 +55,7 @@ export async function surveyMachine(
     upstreamUnits: await upstreamUnits(root, found, runOutsideSandbox),
     hasHomePage: servers.some(({ port }) => port === 80) && (await hasHomePage()),
     postgresql: postgresClusters(root),
+    ...(tunable && { tunable }),
     addressHolder: answers[0]?.mac ?? null,
     ...(own && first && { visit: await visitSite(own, first) }),
   };

@@ -5,6 +5,7 @@ import { sqlIdentifier } from "@bulkhead/core/mscs/database-agent";
 import type { Execution } from "@bulkhead/runtime";
 import { usesCertificateSql } from "./certificate.ts";
 import { type PairDatabase, runningLayout } from "./database.ts";
+import { readHbaRules, reportedLines } from "./hba-rules.ts";
 import { changeRoles, scramVerifier, tryLogin } from "./logins.ts";
 import type { Machine } from "./machine.ts";
 import { errorOf, literal, queryLocally } from "./psql.ts";
@@ -54,6 +55,7 @@ export async function createUser(
       `The ${found.hasUser ? "user" : "database"} ${name} already exists. Choose another name.`,
     );
   const run = (sql: string): Promise<Execution> => changeRoles(machine, layout, sql);
+  const hbaLines = reportedLines(await readHbaRules(machine, layout));
   const user = sqlIdentifier(name);
   const rights = isForReplication ? "LOGIN REPLICATION IN ROLE pg_monitor" : "LOGIN";
   const role = await run(`CREATE ROLE ${user} ${rights} PASSWORD ${literal(scramVerifier(password))}`);
@@ -72,5 +74,5 @@ export async function createUser(
     isForReplication,
     hasFleetCertificate,
   };
-  return { loginError: await tryLogin(machine, { target, layout }, login), hasFleetCertificate };
+  return { loginError: await tryLogin(machine, { target, layout }, login), hasFleetCertificate, hbaLines };
 }

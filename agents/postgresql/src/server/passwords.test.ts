@@ -10,7 +10,8 @@ vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 describe.skipIf(!canRunPostgres)("a new password", () => {
   let node: DatabaseNode;
 
-  async function login(user: string, password: string, sql = "SELECT 1", database = "Shop"): Promise<string> {
+  async function login(user: string, password: string, sql = "SELECT 1"): Promise<string> {
+    const database = user.startsWith("Shop") ? "Shop" : "postgres";
     const env = [`PGUSER=${user}`, `PGPASSWORD=${password}`, `PGDATABASE=${database}`];
     const { stdout, stderr } = await execute(
       "env",
@@ -19,8 +20,11 @@ describe.skipIf(!canRunPostgres)("a new password", () => {
     );
     return (stdout + stderr).trim();
   }
-  const set = (login: string, password: string, inUse: string | null = "Shop", name = "Shop") =>
-    node.ask("setPassword", { name, login, inUse }, password);
+  const set = (
+    login: string,
+    password: string,
+    { inUse = "Shop", name = "Shop" }: { inUse?: string | null; name?: string } = {},
+  ) => node.ask("setPassword", { name, login, inUse }, password);
   const retire = (login: string) => node.ask("retirePassword", { name: "Shop", login });
   async function admit(lines: readonly string[]): Promise<void> {
     await node.sh("cat >data/pg_hba.conf", `${["local all all trust", ...lines].join("\n")}\n`);
@@ -73,7 +77,7 @@ describe.skipIf(!canRunPostgres)("a new password", () => {
 
   it("replaces both at once if no application has them", async () => {
     await set("Shop.alt", "hunter4");
-    await set("Shop", "hunter5", null);
+    await set("Shop", "hunter5", { inUse: null });
     expect(await login("Shop", "hunter5")).toBe("1");
     expect(await login("Shop", "hunter3")).toContain("password authentication failed");
     expect(await login("Shop.alt", "hunter4")).toContain("password authentication failed");
@@ -83,19 +87,28 @@ describe.skipIf(!canRunPostgres)("a new password", () => {
     const name = `a'b"; \\ :ü`;
     await admit(["host all all 127.0.0.1/32 scram-sha-256"]);
     await node.sql(`CREATE ROLE "${name.replace('"', '""')}" LOGIN`);
-    expect(await set(name, "hunter6", null, name)).toMatchObject({ loginError: null, database: "postgres" });
-    await set(`${name}.alt`, "hunter7", "postgres", name);
-    expect(await login(`${name}.alt`, "hunter7", "SELECT current_user", "postgres")).toBe(name);
+    expect(await set(name, "hunter6", { inUse: null, name })).toMatchObject({
+      loginError: null,
+      database: "postgres",
+    });
+    await set(`${name}.alt`, "hunter7", { inUse: "postgres", name });
+    expect(await login(`${name}.alt`, "hunter7", "SELECT current_user")).toBe(name);
   });
 
   it("leaves superusers and other users' roles alone", async () => {
     await node.sql(`CREATE ROLE wiki LOGIN; CREATE ROLE "wiki.alt" LOGIN PASSWORD 'own'`);
-    await expect(set("postgres", "hunter8", null, "postgres")).rejects.toThrow("superuser");
-    await expect(set("absent", "hunter8", null, "absent")).rejects.toThrow("There is no user absent");
-    await expect(set("wiki.alt", "hunter8", "postgres", "wiki")).rejects.toThrow("is no login of wiki");
-    await expect(set("postgres", "hunter8", null, "wiki")).rejects.toThrow("is not the alternate login");
-    await set("wiki", "hunter8", null, "wiki");
-    expect(await login("wiki.alt", "own", "SELECT 1", "postgres")).toBe("1");
+    await expect(set("postgres", "hunter8", { inUse: null, name: "postgres" })).rejects.toThrow("superuser");
+    await expect(set("absent", "hunter8", { inUse: null, name: "absent" })).rejects.toThrow(
+      "There is no user absent",
+    );
+    await expect(set("wiki.alt", "hunter8", { inUse: "postgres", name: "wiki" })).rejects.toThrow(
+      "is no login of wiki",
+    );
+    await expect(set("postgres", "hunter8", { inUse: null, name: "wiki" })).rejects.toThrow(
+      "is not the alternate login",
+    );
+    await set("wiki", "hunter8", { inUse: null, name: "wiki" });
+    expect(await login("wiki.alt", "own", "SELECT 1")).toBe("1");
   });
 
   it("reaches neither the server's log nor a program's arguments", () => {

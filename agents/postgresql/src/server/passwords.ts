@@ -5,6 +5,7 @@ import { alternateOf, alternateSuffix, type DatabaseAnswer, type DatabaseRequest
 import { sqlIdentifier } from "@bulkhead/core/mscs/database-agent";
 import { usesCertificateSql } from "./certificate.ts";
 import { type PairDatabase, runningLayout } from "./database.ts";
+import { hbaLineOf, readHbaRules, reportedLines, rulesLacking } from "./hba-rules.ts";
 import type { Layout } from "./layout.ts";
 import { changeRoles, scramVerifier, tryLogin } from "./logins.ts";
 import type { Machine } from "./machine.ts";
@@ -67,37 +68,6 @@ function alternateSql(name: string, login: string, { alternate, connectionLimit,
     ALTER ROLE ${role} SET role = ${literal(name)};`;
 }
 
-const prefixLengthOf = (netmask: string): number =>
-  netmask
-    .split(/[.:]/)
-    .map((part) => Number.parseInt(part || "0", netmask.includes(":") ? 16 : 10).toString(2))
-    .join("")
-    .replaceAll("0", "").length;
-
-/** The lines of pg_hba.conf that hold for the login `from` but not for `to`, as `to` needs them. */
-async function missingHbaLines(
-  machine: Machine,
-  layout: Layout,
-  { from, to, database }: Record<"from" | "to" | "database", string>,
-): Promise<string[]> {
-  const holdsFor = (login: string): string =>
-    `user_name && ARRAY['all', ${literal(login)}] AND database && ARRAY['all', ${literal(database)}${login === database ? ", 'sameuser'" : ""}]`;
-  const rules = await queryLocally<
-    { type: string; address: string; netmask: string | null; method: string }[]
-  >(
-    machine.run,
-    layout,
-    `WITH rules AS MATERIALIZED (SELECT * FROM pg_hba_file_rules WHERE type LIKE 'host%' AND error IS NULL)
-    SELECT to_json(ARRAY(SELECT json_build_object('type', type, 'address', address, 'netmask', netmask, 'method', auth_method)
-      FROM rules r WHERE ${holdsFor(from)} AND NOT EXISTS (SELECT FROM rules
-        WHERE ${holdsFor(to)} AND (address, netmask, auth_method) IS NOT DISTINCT FROM (r.address, r.netmask, r.auth_method))))`,
-  );
-  return rules.map(
-    ({ type, address, netmask, method }) =>
-      `"${type} ${database} ${to} ${address}${netmask ? `/${prefixLengthOf(netmask)}` : ""} ${method}"`,
-  );
-}
-
 const otherLogin = ({ name, login }: Pick<Change, "name" | "login">): string =>
   login === name ? `${name}${alternateSuffix}` : name;
 
@@ -129,10 +99,10 @@ export async function setPassword(
   const { layout, hasFleetCertificate } = user;
   const refusal = refusalOf(change, user);
   if (refusal !== null) throw new Error(refusal);
-  const lines =
-    inUse === null
-      ? []
-      : await missingHbaLines(machine, layout, { from: otherLogin(change), to: login, database: inUse });
+  const rules = await readHbaRules(machine, layout);
+  const lacking =
+    inUse === null ? [] : rulesLacking(rules, { from: otherLogin(change), to: login, database: inUse });
+  const lines = lacking.map((rule) => `"${hbaLineOf(rule)}"`);
   if (lines.length > 0)
     throw new Error(
       `The application would log in as ${login}, which lacks a line. Add ${formatList(lines)} to ${target.clients.length > 0 ? "the database's clients" : "pg_hba.conf on both nodes, and reload them"}.`,
@@ -149,6 +119,7 @@ export async function setPassword(
   const tried = { user: login, database, password, isForReplication, hasFleetCertificate };
   return {
     loginError: await tryLogin(machine, { target, layout }, tried),
+    hbaLines: reportedLines(rules),
     hasFleetCertificate,
     database,
     isForReplication,

@@ -24,13 +24,18 @@ import { type ChosenSignal, SignalDialog } from "./signal-dialog.tsx";
 const refreshMs = 5_000;
 const shownMax = 20;
 
+/** The section loads after the page, so the browser doesn't find a fix's anchor. */
+function scrollIfLinked(element: HTMLElement | null): void {
+  if (location.hash === "#activity") element?.scrollIntoView();
+}
+
 export function ActivitySection({ target }: { target: DatabaseTarget }): ReactNode {
   const { data, error, isPending } = useQuery(
     useTRPC().databases.activity.queryOptions(target, { refetchInterval: refreshMs }),
   );
   const [chosen, setChosen] = useState<ChosenSignal | null>(null);
   return (
-    <div id="activity" className="min-w-0">
+    <div id="activity" ref={isPending ? undefined : scrollIfLinked} className="min-w-0">
       <Section title="Activity">
         <div className="grid grid-cols-1 gap-4">
           <ErrorNotice error={error} />

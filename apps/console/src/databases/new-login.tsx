@@ -1,6 +1,6 @@
 /** Shows a new connection string once, and whether it works. */
 import type { CreatedDatabase } from "@bulkhead/api";
-import { secretReference } from "@bulkhead/core/fleet";
+import { secretReference } from "@bulkhead/core/secrets";
 import { CopyBlock } from "@bulkhead/ui/copy.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { createContext, type ReactNode, useContext, useEffect } from "react";
@@ -45,10 +45,15 @@ export function NewLogin({ name, login, progress, target, onClose }: NewLoginPro
       {missingClients ? (
         <>
           <p>
-            To admit {name} from the web hosts, add this under{" "}
-            <TextLink href={databaseFormPath(target, "settings")}>Settings and clients</TextLink>:
+            To admit {name} from the web hosts, add this to{" "}
+            {missingClients.isDeclared ? (
+              <TextLink href={databaseFormPath(target, "settings")}>Settings and clients</TextLink>
+            ) : (
+              "pg_hba.conf on both nodes, and reload them"
+            )}
+            :
           </p>
-          <CopyBlock label="Missing clients" text={missingClients.join("\n")} />
+          <CopyBlock label="Missing clients" text={missingClients.lines.join("\n")} />
         </>
       ) : null}
       <ActionFooter about={target.cluster} onClose={onClose} />

@@ -1,6 +1,7 @@
-/** The problems of a replicated database's declared settings and of the source that it follows, and the risk of missing checksums. */
+/** The problems of a replicated database's declared settings and of the source that it follows, and the risks of missing checksums and default settings. */
 import { fixTo, fixWith } from "../fixes/fix.ts";
 import { defineMessages, formatList, render, serviceId, withPeriod } from "../fleet/index.ts";
+import { proposeSettings } from "../mscs/databases/tuning.ts";
 import {
   type Database,
   type DatabaseReading,
@@ -10,6 +11,8 @@ import {
   type GroupView,
   hasDeclarations,
   type InstanceView,
+  restartNeed,
+  type Tunable,
 } from "../mscs/index.ts";
 import { createProblem, type Problem } from "../problems/index.ts";
 import { createRisk } from "./create.ts";
@@ -38,6 +41,11 @@ const say = defineMessages({
     message: `${idOf(target)} has no data checksums on ${formatList(nodes)}, so a row that a disk has damaged is served and backed up unnoticed.`,
     evidence: [],
     ...fixTo("enable them with one move", { kind: "database", verb: "enableChecksums", ...target }),
+  }),
+  "default-settings": (target: Target, settings: [string, string][]) => ({
+    message: `${idOf(target)} runs with PostgreSQL's default ${formatList(settings.map(([name]) => name))}.`,
+    evidence: [],
+    fix: `Add to the database's settings: { ${settings.map(([name, value]) => `${name}: ${value}`).join(", ")} }.${settings.some(([name]) => restartNeed(name) === "yes") ? " The deployment moves the database once." : ""}`,
   }),
   "following-interrupted": (target: Target, followers: InstanceView[]) => ({
     message: `${idOf(target)} receives no WAL from its source on ${formatList(followers.map(({ node }) => node))}.`,
@@ -90,6 +98,26 @@ export function checksumRisks({ pair, group }: Database, readings: readonly Data
   const scope = { place: { kind: "mscs", name: pair.cluster }, service: group.name } as const;
   const text = say("no-checksums", { cluster: pair.cluster, group: group.name }, nodes.toSorted());
   return [createRisk("no-checksums", scope, text)];
+}
+
+/** `machines` has the nodes that have answered. A declared setting is the admin's choice, even with the default value. */
+export function settingRisks(
+  { pair, group, settings, nodes }: Database,
+  machines: readonly Tunable[],
+): Risk[] {
+  if (machines.length < nodes.length) return [];
+  const proposed = Object.entries(proposeSettings(machines)).filter(
+    ([name]) => !Object.hasOwn(settings, name),
+  );
+  if (proposed.length === 0) return [];
+  const scope = { place: { kind: "mscs", name: pair.cluster }, service: group.name } as const;
+  return [
+    createRisk(
+      "default-settings",
+      scope,
+      say("default-settings", { cluster: pair.cluster, group: group.name }, proposed),
+    ),
+  ];
 }
 
 /** Only `ALTER SYSTEM` is local to a node. A replica merely repeats the other overrides of its primary. */

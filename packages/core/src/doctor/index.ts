@@ -5,7 +5,7 @@ export * from "./backup-watch.ts";
 export { backupRisks, unprovenRestoreRisk } from "./backups.ts";
 export { blindSpotRisks } from "./blind-spots.ts";
 export * from "./controller.ts";
-export { checksumRisks, databaseProblems } from "./database-problems.ts";
+export { checksumRisks, databaseProblems, settingRisks } from "./database-problems.ts";
 export * from "./disks.ts";
 export * from "./expiry.ts";
 export * from "./machine.ts";

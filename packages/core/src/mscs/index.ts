@@ -57,7 +57,7 @@ export {
 export * from "./databases/job-refusals.ts";
 export * from "./databases/job-steps.ts";
 export * from "./databases/lock-queues.ts";
-export type { ReadOnly } from "./databases/message-parts.ts";
+export type { ReadOnly, Tunable } from "./databases/message-parts.ts";
 export type * from "./databases/messages.ts";
 export * from "./databases/move-in/compare.ts";
 export type * from "./databases/move-in/facts.ts";

@@ -11,6 +11,7 @@ import {
 } from "../draft/machines.ts";
 import { entriesAt, keysOfAll, listAt, mapAt, type PlainMap, setAt, textAt } from "../draft/plain-data.ts";
 import { formatList, getOwn, isIpv4, isSameName } from "../fleet/index.ts";
+import { proposeSettings } from "../mscs/databases/tuning.ts";
 import { fenceForms, fenceQuestions, proposedDevice } from "../mscs/fencing/forms.ts";
 import { attemptParameter } from "../mscs/index.ts";
 import { secretReference } from "../secrets/index.ts";
@@ -250,11 +251,25 @@ function withGroup(site: Site, chosen: Chosen): PlainMap {
     kind === "postgresql" ? "sql" : (/[a-z][a-z\d]{0,19}/.exec(unit.toLowerCase())?.[0] ?? "service");
   const server: PlainMap =
     kind === "postgresql"
-      ? { db: { type: "replicatedPostgresql", dependsOn: ["ip"], waitForFencing: false } }
+      ? {
+          db: {
+            type: "replicatedPostgresql",
+            dependsOn: ["ip"],
+            waitForFencing: false,
+            ...settingsFor(site, names),
+          },
+        }
       : { server: { type: "genericService", unit, dependsOn: ["ip"] } };
   return setAt(pair, ["groups", freeName(stem, keysOfAll(present["groups"]))], {
     resources: { ip: { type: "ipAddress", address }, ...server },
   });
+}
+
+/** Without both machines' facts, the doctor proposes them later. */
+function settingsFor(site: Site, names: readonly string[]): PlainMap {
+  const machines = names.flatMap((name) => surveyOf(site, name)?.tunable ?? []);
+  const settings = machines.length === names.length ? proposeSettings(machines) : {};
+  return Object.keys(settings).length > 0 ? { settings } : {};
 }
 
 /** All of these devices can lose power with their node, so the watchdog follows them where it can. */

@@ -3,6 +3,7 @@
 import * as z from "zod";
 import { machineRoleNames } from "../fleet/machine-roles.ts";
 import { address, count, name, port, programOutput, rows } from "../fleet/schema-parts.ts";
+import { tunable } from "../mscs/databases/message-parts.ts";
 
 const url = z.string().regex(/^[\x21-\x7e]{1,2048}$/);
 const route = {
@@ -47,6 +48,8 @@ export const survey = z.object({
   hasHomePage: z.boolean(),
   /** The major version of each database cluster. */
   postgresql: rows(name),
+  /** Absent before agent level 2, and unless the machine has one cluster whose settings are all known. */
+  tunable: tunable.exactOptional(),
   /** The MAC address that answers for the address in question. */
   addressHolder: name.nullable(),
   /** Only if the survey names a URL, and an address in one of the machine's subnets. */

@@ -8,14 +8,14 @@ added adding addr address addresses adds adjacent adjust admin administered admi
 affect affected affects afffile affinity after afterward afterwards
 again against agent agents agree agreed
 ahead ahosts
-alert alertmanager alerts algorithm alias aliases alike alive aliyun allow allowed allows alone along alpha alpine already also alter altered alternative although always
+alert alertmanager alerts algorithm alias aliases alike alive aliyun allow allowed allows alone along alpha alpine already also alter altered alternate alternative although always
 ambiguous amcheck amount
 anchor anchors announce announced announces another answer answered answering answers anti anyone anything anyway anywhere
 apache apart apos appear appears append appends application applications applied applies apply applying approve approved apps
 arbiter architecture architectures archive archived archiver archiving args argument arguments around arptables array arrive arrived article
 aside asked asks assertion assigned assumed assumes asterisks async asynchronous asynchronously asyncmon
 attach attached attachment attack attempt attempts attention attribute attributes
-audit ausearch auth authenticate authentication authenticator authority authorization auto autogroup autojoin automatic automatically
+audit ausearch auth authenticate authentication authenticator authority authorization auto autogroup autojoin automatic automatically autovacuum
 availability available avoids
 await awaited awaiting awaits aware away
 back backed backend background backing backlog backs backslash backspace backup backups balance balanced balances balancing banned bans barrier base based bash basic batch
@@ -27,14 +27,14 @@ brace braces brackets break breaks bridge briefly bring bringing brings broadcas
 btrfs
 bucket buckets buffer build built bulk bulkhead bundle bundled bundles busy button
 bypass byte bytes
-cable cables cabling cache cached calendar call called cancel canceled canceling cancels candidate cannot canonical capabilities card cards carriage carried carrier carries carry cascade case cast catch catches catching category caught cause causes
+cable cables cabling cache cached calendar call called calls cancel canceled canceling cancels candidate cannot canonical capabilities card cards carriage carried carrier carries carry cascade case cast catch catches catching category caught cause causes
 cells cert certain certificate certificates certutil
 cgroup
 chain chains challenge change changed changes changing channel character characters charset chat chcon check checked checker checking checkout checkpoint checkpointer checks checksum checksums chgrp child children chmod choice choices choose choosing chose chosen chown chrony chronyc chronyd chrt chunk
 cibadmin circular
 claim claimed claims clashes class classes clean cleaning cleanly clear cleared clearing clears client clients clientspec clock clocks clone cloned clones close closed closes closing cloud clouds cluster clustered clusters
 cmdline
-code codes collation collations collcollate collctype colleague collector colliculocale colllocale collname collnamespace collocated collprovider colon colons column columns combine come comes comm comma command commands commas comment comments commit commits committed committing common communicate compare compared compares comparison compatible compiler complete completed completely completes completion compose compress compute concerns concurrently conda condition conditions conf config configuration configurations configure configured confirm confirmation confirmations confirmed confirming conflict conflicts confuse connamespace connect connected connecting connection connections connects conntrack consecutive consensus considered considers consist consistent console const constraint constraints consumer contact contacts contain container containing contains content contents context continue continued continues continuing continuous contrib control controller controllers controls conv converge converged convergence convergences converging convert converted cookie cookies coordinator coordinators copied copies copy copying core coroqnetd corosync correct corrupt corrupted costs could count counted counter counters counting counts cover covered covers
+code codes collation collations collcollate collctype colleague collector colliculocale colllocale collname collnamespace collocated collprovider colon colons column columns combine come comes comm comma command commands commas comment comments commit commits committed committing common communicate compare compared compares comparison compatible compiler complete completed completely completes completion compose compress compute concerns concurrently conda condition conditions conf config configuration configurations configure configured confirm confirmation confirmations confirmed confirming conflict conflicts confuse connamespace connect connected connecting connection connections connects conntrack consecutive consensus considered considers consist consistent console const constraint constraints consumer contact contacts contain container containing contains content contents context continue continued continues continuing continuous contrib control controller controllers controls conv converge converged convergence convergences converging convert converted cookie cookies coordinator coordinators copied copies copy copying core coroqnetd corosync correct corrupt corrupted cost costs could count counted counter counters counting counts cover covered covers
 crash crashed crawl create created createdb createrole creates creating credential credentials critical crmd cross crosses
 cups cupsd cure curl current cursor custom cutover
 cycle
@@ -65,7 +65,7 @@ esac escalation escape essential established
 etag ether ethtool
 eval evaluate even event events ever every everybody everything everywhere evict evicted eviction evidence
 exact exactly example examples exceed exceeded exceeds except exclude excluded excludepkgs excludes excluding exclusively exec executable execute exempt exist existing exists exit exited exitreason exits exitstatus expand expands expect expected expecting expects expire expired expires expiry explain explains explicit export exported exportfs exports expressed expresses expression expressions extend extended extension extensions external extname extra extract
-face faces factor factors facts fail failback failbacks failed failing failover failovers fails failure failures fall fallback fallbacks falls false faltering families family fast faster fault faults faulty
+face faces factor factors facts fail failback failbacks failed failing failover failovers fails failure failures fall fallback fallbacks falls false faltering families family fast faster fastpath fault faults faulty
 fcontext
 fdinfo
 feature features feed fell fence fenced fences fencing fetch fewer
@@ -119,7 +119,7 @@ ldapsearch
 lead leading leads learn learning learns lease leased leases least leave leaves leaving left length lengthen less lets letter letters level levels
 libdir libraries library libvirt lifeline lifetime lift like limit limited limits linbit line lineage lines link linked linkinfo linking linknumber links linux list listed listen listener listening listens lists little live
 lladdr
-load loadavg loaded loads local locale locales localhost locally location lock locked locks locktype logfile logged logging logical login logoff logon logout logs long longdesc longer longest look looked looks lookup loop loopback loops lose loses losing loss lossy lost lower lowered lowest
+load loadavg loaded loads local locale locales localhost locally location lock locked locks locktype logfile logged logging logical login logins logoff logon logout logs long longdesc longer longest look looked looks lookup loop loopback loops lose loses losing loss lossy lost lower lowered lowest
 lsblk
 lthreshold
 machine machines maddr made mail main maintain maintenance major majority make makecache makes making malformed mamba manage managed management manager manages managing mandatory mangle manual manually many mappings maps mark marked marks mask masked masks master masterauth match matched matches matching matter mattermost matters maximum maxmemory maybe
@@ -133,7 +133,7 @@ multi multicast multihop multiple multiplier musl must mutation
 mysql mysqladmin
 name named names namespace narrow
 ndjson
-near nearly need needed needrestart needs neigh neighbor neither nested netdev netfilter network networks never newer newest next nexthdr
+near nearly need needed needrestart needs neigh neighbor neither nested netdev netfilter netmask network networks never newer newest next nexthdr
 nftables
 nginx
 nice nightly
@@ -160,8 +160,8 @@ phase phrase physical physically
 pick picked picks pidof ping pings pinned pipe
 pkey pkttype
 place placed placeholder placeholders placement places plain plan plane planned plans platform play plpgsql plug plugs plural plus
-point points policies policy pong pool pooling pools port portable ports pose position posix possible possibly post postgres postgresql postmaster postponed postrouting posts power powered
-prediction preempt prefer preference preferred prefers prefix preloaded prepare prepared preparing prerequisite prerequisites prerouting present preset prevent prevents preview previous primaries primary primitive print printable printed printenv printers printf prints priorities priority private privilege privileges probably probe probed probes problem problems proc procedure proceed process processes processors produces production profile program programs progress project prometheus promiscuous promotable promote promoted promoting promotion prompt prompted prompting proof properties property proportion proposal proposed proposing protect protected protection proto protocol protocols proved proven provide provided provider provides proving proxies proxmox proxy
+point points policies policy pong pool pooler pooling pools port portable ports pose position posix possible possibly post postgres postgresql postmaster postponed postrouting posts power powered
+prediction preempt prefer preference preferred prefers prefix preloaded prepare prepared preparing prerequisite prerequisites prerouting present preset prevent prevents preview previous primaries primary primitive print printable printed printenv printers printf prints priorities priority private privilege privileges probably probe probed probes problem problems proc procedure proceed process processes processors produces production profile program programs progress project prometheus promiscuous promotable promote promoted promoting promotion prompt prompted prompting proof properties property proportion proposal proposed proposes proposing protect protected protection proto protocol protocols proved proven provide provided provider provides proving proxies proxmox proxy
 psmisc psql
 public publish published publishers purpose pushed puts
 qdevice
@@ -169,17 +169,17 @@ qemu
 qnetd
 qualified quarter queried querier queries query question queue queued queues quick quiet quit quorum quot quota quote quoted quotes
 rabbitmq race raise raised raises rand random range ranges rank ranks rate ratio
-reach reachable reached reaches reaching react read readable readiness reading readings readlink readonly reads ready real really realpath reapplied reason reasons reboot rebooted rebooting reboots rebuild rebuilt recall receipt receive received receiver receives receiving recent reception recheck recognize recommended reconfigured reconnect reconnected reconnects recopy record recorded records recover recovered recovering recovers recovery recur recursive redhat redirect redirects redis redistribution redo redundancy refer reference references refers refresh refreshing refusal refusals refuse refused refuses regained regardless regex region registered regular rehearse reindex reindexdb reinstalled reject rejected rejecting rejection rejects rejoin rejoined rejoins relative release released releases releasing relkind relname relnamespace reload reloaded reloading reloads relpersistence remain remaining remains remember remote removal remove removed removes removing rename renamed renaming render renew renewal renewals renewed renewer renewing renumbered reopening reordered reorders repair repaired repeat repeatable repeated replace replaced replacement replaces replacing replay replayed replaying replica replicate replicated replication replies reply repo repoquery report reported reporting reports repositories repository represent represented request requested requests require required requirements requirepass requires requiressl reserve reserved reset resets resetting resolution resolve resolved resolvers resolves resource resources respond responded responding responds response responses rest restart restarted restarting restarts restore restorecon restored restores restoring result results resume resumed resumes resuming retained retired retried retries retrieved retry retrying return returned returning returns retype reuse reverse reversed revert reverted review reviewed revision revoke revoked rewind rewound rewritten
+reach reachable reached reaches reaching react read readable readiness reading readings readlink readonly reads ready real really realpath reapplied reason reasons reboot rebooted rebooting reboots rebuild rebuilt recall receipt receive received receiver receives receiving recent reception recheck recognize recommended reconfigured reconnect reconnected reconnects recopy record recorded records recover recovered recovering recovers recovery recur recursive redhat redirect redirects redis redistribution redo redundancy refer reference references refers refresh refreshing refusal refusals refuse refused refuses refusing regained regardless regex region registered regular rehearse reindex reindexdb reinstalled reject rejected rejecting rejection rejects rejoin rejoined rejoins relative release released releases releasing relkind relname relnamespace reload reloaded reloading reloads relpersistence remain remaining remains remember remote removal remove removed removes removing rename renamed renaming render renew renewal renewals renewed renewer renewing renumbered reopening reordered reorders repair repaired repeat repeatable repeated replace replaced replacement replaces replacing replay replayed replaying replica replicate replicated replication replies reply repo repoquery report reported reporting reports repositories repository represent represented request requested requests require required requirements requirepass requires requiressl reserve reserved reset resets resetting resolution resolve resolved resolvers resolves resource resources respond responded responding responds response responses rest restart restarted restarting restarts restore restorecon restored restores restoring result results resume resumed resumes resuming retained retire retired retried retries retrieved retry retrying return returned returning returns retype reuse reverse reversed revert reverted review reviewed revision revoke revoked rewind rewound rewritten
 rhel
 right ring rise risk risks
 rmdir rmgr
 rocky rolcanlogin rolcreaterole role roles roll rollback rollbacks rolled rolling rollout rolls rolname rolpassword rolsuper room root roots rotate rotation rotations round route router routers routes routing rows
 rsyslog
 rule rules ruleset runner running runs runtime runuser
-saddr safe safety said salt samba same samehost samenet sample sandbox satisfies saturated saturday save saved saves saving says
+saddr safe safety said salt samba same samehost samenet sameuser sample sandbox satisfies saturated saturday save saved saves saving says
 sbin
 scalar scattered schedule scheduled scheduler schedules schema scheme scope scopes score scram script scripts scroll
-seal sealed sealing search second seconds secret secrets section secure security seed seems seen sees segment segments select selects self selinux semanage semicolons send sender senders sending sends sent separate separated separately separates separator separators seqno sequence sequences sequential serial serialize serious serve served server servers serves service services serving session sessions setpriv sets setting settings settle settled setup several severe severity
+seal sealed sealing search second seconds secret secrets section secure security seed seems seen sees segment segments select selects self selinux semanage semicolons send sender senders sending sends sent separate separated separately separates separator separators seqno sequence sequences sequential serial serialize serious serve served server servers serves service services serving session sessions setdatabase setpriv sets setting settings settle settled setup several severe severity
 shadow share shared shares shell shift short shortage shortdesc shorten shortened shorter should show shown shows shut shutdown shutting
 sibling side sign signal signaling signalled signature signed signing signs silence silenced silent similar simple simulate simulated since single site sites size sizes
 skew skip skipped skipping skips
@@ -212,11 +212,11 @@ usable usage used usename user useradd usermod username users uses using ustar u
 uthreshold utilization
 valid validate validated validation validations value values variable variables variants
 verb verbatim verbose verdict verifiable verification verified verifies verify versa version versions vertical
-vice view viewer viewport violates violation vips virtual virtualhost virtualized visible visitors
+vice view viewer viewport violates violation vips virtual virtualhost virtualized virtualxid visible visitors
 vmap vmtype vmware
 volume vote votes voting
 vrrp
-wait waited waiter waiting waits waitstart wake wall walsender want wanted wants warmup warn warning warnings watch watchdog watchdogs watched
+wait waited waiter waiters waiting waits waitstart wake wall walsender want wanted wants warmup warn warning warnings watch watchdog watchdogs watched
 wchan
 weak weakens weaker webhook webhooks website wednesday weighs weight weights welcome went were
 what whatever when whenever where wherever whether which whichever while whitelist whole whose

@@ -29,12 +29,14 @@ export async function createDatabase(
   return created;
 }
 
-export function writeLoginAdvice({ loginError, missingClients = [] }: CreatedDatabase): void {
+export function writeLoginAdvice({ loginError, missingClients }: CreatedDatabase): void {
   if (loginError !== null) writeLine(`The test login failed: ${loginError}`, "stderr");
-  if (missingClients.length === 0) return;
-  const lines = missingClients.map((line) => `\n  - ${line}`).join("");
+  if (!missingClients) return;
+  const place = missingClients.isDeclared
+    ? "the database's clients in the fleet file"
+    : "pg_hba.conf on both nodes, and reload them";
   writeLine(
-    `To admit it from the web hosts, add this to the database's clients in the fleet file:${lines}`,
+    [`To admit it from the web hosts, add this to ${place}:`, ...missingClients.lines].join("\n  "),
     "stderr",
   );
 }

@@ -36,6 +36,7 @@ const newerRequests: readonly DatabaseRequest["ask"][] = [
   "setPassword",
   "signal",
   "stanzas",
+  "tunable",
 ];
 
 export function hasOutdatedAgent({ live }: Pick<Base, "live">, node: string): boolean {

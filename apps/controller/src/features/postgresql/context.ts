@@ -20,7 +20,7 @@ export interface PostgresqlContext extends AskSources, Pick<Base, "db" | "clock"
   runner: JobRunner;
   readings: Readings;
   backups: BackupMonitor;
-  namedSecrets: Pick<NamedSecrets, "resolve" | "usesOf" | "latest">;
+  namedSecrets: Pick<NamedSecrets, "resolve" | "usesOf">;
   applier: Applier;
   storeSecret: SecretsFeature["storeSecret"];
   /** The fleet's machines were sent the certificates that a verifying connection string needs. */

@@ -107,7 +107,7 @@ describe("status", () => {
     for (const role of ["viewer", "auditor", "operator"]) {
       const { data } = await story.rig.mutate<{ token: string }>("tokens.create", { name: role, role });
       const headers = { authorization: `Bearer ${data.token}` };
-      const url = `${story.rig.controller.url}/trpc/databases.activity?input=${JSON.stringify(sql)}`;
+      const url = `${story.rig.controller.url}/trpc/databases.activity?input=${JSON.stringify({ json: sql })}`;
       expect((await fetch(url, { headers })).status).toBe(200);
     }
     expect(asked("activity")).toMatchObject(
@@ -174,6 +174,29 @@ describe("status", () => {
     expect(data.filter(({ name }) => /shop|copier/.test(name))).toMatchObject([
       { name: "database.data.sql.shop", cluster: null },
     ]);
+  });
+
+  it("changes a password at once if no cluster has its connection string, and stores the new one", async () => {
+    const { data } = await story.rig.mutate<{ uri: string }>("databases.changePassword", {
+      ...sql,
+      name: "shop",
+    });
+    const [{ request, password = "" } = {}] = asked("setPassword");
+    expect(request).toMatchObject({ login: "shop", inUse: null });
+    expect(data).toMatchObject({ uri: `postgresql://shop:${password}@10.77.0.50:5432/shop`, job: null });
+    expect((await story.rig.query("secrets.list")).data).toContainEqual(
+      expect.objectContaining({ name: "database.data.sql.shop", version: 2 }),
+    );
+    expect(await story.auditOf("database.password")).toMatchObject([{ outcome: "done" }]);
+    const { data: log } = await story.rig.query("audit.list", { limit: 500 });
+    expect(JSON.stringify([log, story.agent("db-1").commands])).not.toContain(password);
+  });
+
+  it("has the doctor propose the settings that nobody has chosen", async () => {
+    const { data } = await story.rig.query<{ risks: Risk[] }>("doctor.report", { fresh: true });
+    expect(data.risks.find(({ code }) => code === "default-settings")?.fix).toBe(
+      "Add to the database's settings: { shared_buffers: 2GB, effective_cache_size: 6GB, maintenance_work_mem: 256MB, log_min_duration_statement: 1s, log_parameter_max_length: 0 }. The deployment moves the database once.",
+    );
   });
 
   it("prints no verifying string for a server with the admin's own certificate", async () => {

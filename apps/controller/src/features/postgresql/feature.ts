@@ -2,7 +2,7 @@
  * Replicated PostgreSQL databases: their status, settings, backups, restores and move-in. `packages/core/src/mscs` decides, in its folders
  * `databases` and `backups`. See docs/internals/job-internals.md.
  */
-import { checksumRisks, databaseProblems, type Risk } from "@bulkhead/core/doctor";
+import { checksumRisks, databaseProblems, type Risk, settingRisks } from "@bulkhead/core/doctor";
 import type { Database } from "@bulkhead/core/mscs";
 import type { Problem } from "@bulkhead/core/problems";
 import type { Base, Feature } from "../../base/feature.ts";
@@ -10,6 +10,7 @@ import type { CommandsFeature } from "../commands/feature.ts";
 import type { DeploymentsFeature } from "../deployments/feature.ts";
 import type { JobsFeature } from "../jobs/feature.ts";
 import type { MaintenanceFeature } from "../maintenance/feature.ts";
+import { askDatabase } from "../nodes/ask-database.ts";
 import type { NodesFeature } from "../nodes/feature.ts";
 import { isDatabaseTlsDeployed } from "../secrets/database-certificates.ts";
 import type { SecretsFeature } from "../secrets/feature.ts";
@@ -111,10 +112,19 @@ export async function startPostgresql(
   };
 }
 
-async function risksOf({ fleetCache, readings }: PostgresqlContext, cluster: string): Promise<Risk[]> {
+async function risksOf(context: PostgresqlContext, cluster: string): Promise<Risk[]> {
+  const { fleetCache, readings } = context;
   const databases = deployedDatabases(fleetCache).filter(({ pair }) => pair.cluster === cluster);
-  await Promise.all(databases.map((database) => readings.read(database, 2_000)));
-  return databases.flatMap((database) => checksumRisks(database, readings.running(database)));
+  const risks = databases.map(async (database) => {
+    const request = { ask: "tunable", ...database.target } as const;
+    const [answers] = await Promise.all([
+      Promise.all(database.nodes.map((node) => askDatabase(context, { node, timeoutMs: 10_000 }, request))),
+      readings.read(database, 2_000),
+    ]);
+    const machines = answers.flatMap((answer) => (answer.ok ? answer.value : []));
+    return [...checksumRisks(database, readings.running(database)), ...settingRisks(database, machines)];
+  });
+  return (await Promise.all(risks)).flat();
 }
 
 function problemsOf(context: PostgresqlContext, database: Database): Problem[] {

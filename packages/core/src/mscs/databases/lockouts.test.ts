@@ -1,5 +1,11 @@
 import { expect, it } from "vitest";
-import { type ClientSession, hostLockouts, lockoutFindings, RecentClients } from "./lockouts.ts";
+import {
+  type ClientSession,
+  hostLockouts,
+  lockoutFindings,
+  missingLines,
+  RecentClients,
+} from "./lockouts.ts";
 
 const from = (host: number): ClientSession => ({
   address: `192.0.2.${host}`,
@@ -68,4 +74,20 @@ it("forgets a client after a week", () => {
   clients.add([from(1)], 1);
   clients.add([], 7 * 86_400_000 + 1);
   expect(clients.sessions).toEqual([from(1)]);
+});
+
+it.each([
+  [["host all all samenet scram-sha-256"], ["host shop app 198.51.100.1/32 scram-sha-256"]],
+  [
+    ["host all all ::1/128 ident", "host all all 198.51.100.0/24 md5"],
+    ["host shop app samenet scram-sha-256"],
+  ],
+  [["host all all all md5"], []],
+  [["host all +staff all ldap"], []],
+])("offers the lines that web hosts lack in %j", (lines, missing) => {
+  const hosts = {
+    addresses: ["192.0.2.1", "192.0.2.2", "198.51.100.1"],
+    own: [{ address: "192.0.2.11", prefixLength: 24 }],
+  };
+  expect(missingLines(lines, login, hosts)).toEqual(missing);
 });

@@ -2,7 +2,14 @@
 import { error, type Finding } from "../../fixes/finding.ts";
 import { type Cidr, canonicalAddress, defineMessages, getOwn, inSubnet } from "../../fleet/index.ts";
 import { plural } from "../../format/format.ts";
-import { type Client, explainLockout, hasLineFor, type Lockout, lockoutOf } from "./clients.ts";
+import {
+  type Client,
+  explainLockout,
+  hasLineFor,
+  type Lockout,
+  lockoutOf,
+  readClientRule,
+} from "./clients.ts";
 import { findingsOf } from "./move-in/findings.ts";
 
 export type ClientSession = Omit<Client, "password"> & { address: string };
@@ -135,13 +142,19 @@ export function hostLockouts(
   return findingsOf(lockedOut.slice(0, findingsMax));
 }
 
-/** The lines that a new login needs for these hosts. Without any host, it needs at least one line. */
+/** The lines that a new login needs for these hosts. Without any host, it needs one for some other machine. None if a line cannot be judged. */
 export function missingLines(
   lines: readonly string[],
   login: Login,
   hosts: { addresses: readonly string[]; own: readonly Cidr[] },
 ): string[] {
   const { addresses, own } = hosts;
+  if (
+    lines.some(
+      (line) => typeof readClientRule(line) === "string" && !/ (127\.0\.0\.1\/32|::1\/128) /.test(line),
+    )
+  )
+    return [];
   const from = (addresses.length > 0 ? addresses : [null])
     .filter((address) => lockoutOf(lines, { ...login, ...unseen, address, password: "scram" }, own) !== null)
     .map((address) =>

@@ -26,3 +26,15 @@ export type LockQueue = z.infer<typeof lockQueue>;
 /** The databases in which the owner's transactions are read-only, and the statement that has set that. Null is a configuration file. */
 export const readOnly = z.object({ databases: z.array(name).max(5), total: count, by: longValue.nullable() });
 export type ReadOnly = z.infer<typeof readOnly>;
+
+/** What decides the settings that are proposed for a machine. */
+export const tunable = z.object({
+  memoryBytes: count,
+  /** On the file system of the WAL. */
+  freeBytes: count,
+  /** The library pg_stat_statements is installed. */
+  hasStatements: z.boolean(),
+  /** Those of the settings that an admin has set. */
+  chosen: z.array(name).max(100),
+});
+export type Tunable = z.infer<typeof tunable>;

@@ -3,7 +3,7 @@ import * as z from "zod";
 import { count, longValue, name, rows, sentence } from "../../fleet/schema-parts.ts";
 import { backupAnswers, backupRequests } from "../backups/messages.ts";
 import { mscsPolicy } from "../types.ts";
-import { blocker, lockQueue, target, time, word } from "./message-parts.ts";
+import { blocker, lockQueue, target, time, tunable, word } from "./message-parts.ts";
 import { settingNamePattern } from "./setting-names.ts";
 
 /** Process IDs are reused, so the start times say which session and query are meant. A null `queryAt` is any query. */
@@ -37,6 +37,8 @@ export const databaseRequest = z.discriminatedUnion("ask", [
   /** Both need agent level 2. Without `hasText`, no query text leaves the server. */
   z.object({ ask: z.literal("activity"), ...target, hasText: z.boolean() }),
   z.object({ ask: z.literal("signal"), ...target, ...sessionSignal.shape }),
+  /** Needs agent level 2. */
+  z.object({ ask: z.literal("tunable"), ...target }),
   z.object({ ask: z.literal("source"), ...target }),
   /** Compares the node with its declared source. Needs agent level 2. */
   z.object({ ask: z.literal("compare"), ...target, before: z.enum(["copy", "cutover"]) }),
@@ -153,8 +155,12 @@ const activity = z.object({
 });
 export type DatabaseActivity = z.infer<typeof activity>;
 
-/** `loginError` is null if the user could log in at the group's address. */
-const testedLogin = z.object({ loginError: sentence.nullable(), hasFleetCertificate });
+/** `loginError` is null if the user could log in at the group's address. An agent before level 2 sends no `hbaLines`. */
+const testedLogin = z.object({
+  loginError: sentence.nullable(),
+  hbaLines: rows(longValue).exactOptional(),
+  hasFleetCertificate,
+});
 
 const nothing = z.object({});
 
@@ -177,6 +183,7 @@ export const databaseAnswers = {
     user: name.nullable(),
     database: name.nullable(),
   }),
+  tunable,
   source,
   compare: z.object({
     findings: rows(finding),

@@ -79,6 +79,14 @@ export const riskCodes = {
     fix: "Run `bulkhead database checksums SERVICE`.",
     incident: "never",
   },
+  "default-settings": {
+    title: "A database's settings don't fit its machines",
+    severity: "note",
+    impact: "PostgreSQL may use only a small part of the memory, and may keep no record of slow queries.",
+    causes: "It still has the defaults of the settings that `bulkhead init` proposes.",
+    fix: "Declare the settings that the risk lists.",
+    incident: "never",
+  },
   "no-backup": {
     title: "A database has no known backup",
     severity: "error",

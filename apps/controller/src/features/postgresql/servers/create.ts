@@ -12,7 +12,7 @@ import { askDatabase } from "../../nodes/ask-database.ts";
 import { observe } from "../catalog.ts";
 import type { PostgresqlContext } from "../context.ts";
 import { say } from "../messages.ts";
-import { clustersUsing, hostAddresses, networksOf } from "../settings/application-hosts.ts";
+import { networksOf, webHostAddresses } from "../settings/application-hosts.ts";
 
 /** Copying the template database can wait for a checkpoint. */
 const timeoutMs = 120_000;
@@ -85,17 +85,15 @@ export async function describeLogin(
         .catch((error: unknown) => {
           context.failures.report("store the connection string of a database", error);
         });
-  const { plan } = context.fleetCache.applied ?? {};
-  const addresses = (plan ? clustersUsing(plan, database) : []).flatMap((cluster) =>
-    hostAddresses(context, database, cluster),
-  );
+  const isDeclared = database.clients.length > 0;
+  const hosts = { addresses: webHostAddresses(context, database), own: networksOf(context, database) };
   const lines = isForReplication
     ? []
-    : missingLines(database.clients, login, { addresses, own: networksOf(context, database) });
+    : missingLines(isDeclared ? database.clients : (login.hbaLines ?? []), login, hosts);
   return {
     uri,
     ...(stored && { secret }),
     loginError: loginError && secretMasker([password])(loginError),
-    ...(lines.length > 0 && { missingClients: lines }),
+    ...(lines.length > 0 && { missingClients: { lines, isDeclared } }),
   };
 }

@@ -21,7 +21,7 @@ export const networksOf = (sources: Sources, { nodes }: Database): Cidr[] =>
   nodes.flatMap((node) => addressesOn(sources, node));
 
 /** A host that shares a network with the database connects from its address there. */
-export function hostAddresses(sources: Sources, database: Database, { hosts, vips }: WlbsPolicy): string[] {
+function hostAddresses(sources: Sources, database: Database, { hosts, vips }: WlbsPolicy): string[] {
   const networks = networksOf(sources, database).filter((one) =>
     database.pair.nodes.some(({ address }) => inSubnet(address, one)),
   );
@@ -35,10 +35,19 @@ export function hostAddresses(sources: Sources, database: Database, { hosts, vip
 }
 
 /** The clusters with a service that `uses` the database. */
-export function clustersUsing(plan: Plan, { id }: Database): WlbsPolicy[] {
+function clustersUsing(plan: Plan, { id }: Database): WlbsPolicy[] {
   const links = linksIn(plan.intent);
   return wlbsClusters(plan).filter(({ cluster, rules, workers = [] }) =>
     [...rules, ...workers].some(({ name }) => links.get(serviceId(cluster, name))?.includes(id)),
+  );
+}
+
+/** The hosts that a new user will probably log in from: those that use the database, or else all. */
+export function webHostAddresses(sources: Sources, database: Database): string[] {
+  const plan = sources.fleetCache.applied?.plan;
+  const using = plan ? clustersUsing(plan, database) : [];
+  return (using.length > 0 ? using : wlbsClusters(plan)).flatMap((policy) =>
+    hostAddresses(sources, database, policy),
   );
 }
 

@@ -157,6 +157,15 @@ export class FakePair {
       return ok({ queues: [], sessions: [], sessionCount: 0, statements: null, statementsError: null });
     if (request.ask === "signal")
       return ok({ result: request.pid === 7 ? "sent" : "gone", user: "app", database: "shop" });
+    if (request.ask === "setPassword")
+      return ok({ loginError: null, database: request.name, isForReplication: false });
+    if (request.ask === "tunable")
+      return ok({
+        memoryBytes: 2 ** 33,
+        freeBytes: 2 ** 34,
+        hasStatements: false,
+        chosen: ["log_lock_waits"],
+      });
     if (request.ask === "create")
       return ok({ loginError: null, hasFleetCertificate: this.hasFleetCertificate });
     if (request.ask !== "restartReplica") return { code: "failed", message: "unknown" };
