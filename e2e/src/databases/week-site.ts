@@ -4,7 +4,7 @@ import { parseDocument } from "yaml";
 import { onFront } from "../application/gitea.ts";
 import { asRoot, write } from "../application/machines.ts";
 import { slowly } from "../application/shown.ts";
-import { owner, snapshot } from "../fleet.ts";
+import { owner, servedBy, snapshot } from "../fleet.ts";
 import { front, sh } from "../machines/first-site.ts";
 import { inNode, outputOf, until } from "../system.ts";
 import { applyEdit } from "./site.ts";
@@ -69,6 +69,13 @@ export async function canLogIn(uri: string): Promise<boolean> {
   const { code, stderr } = await inNode("client", ["psql", "-Xw", uri, "-c", ""]);
   if (code !== 0) expect(stderr).toContain("password authentication failed");
   return code === 0;
+}
+
+export async function allIsUp(): Promise<void> {
+  await expect
+    .poll(async () => (await snapshot()).services.filter(({ state }) => state !== "up"), slowly)
+    .toEqual([]);
+  await until("both hosts to serve", () => servedBy(front));
 }
 
 export const database = async () => (await snapshot()).services.find(({ id }) => id === "data/sql");

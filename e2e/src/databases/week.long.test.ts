@@ -3,7 +3,7 @@ import { expect as baseExpect, type Locator, type Page } from "@playwright/test"
 import { expect, it } from "vitest";
 import { startVisitors, withoutFailedRequests } from "../application/gitea.ts";
 import { asRoot } from "../application/machines.ts";
-import { allIsUp, seconds, slowly } from "../application/shown.ts";
+import { seconds, slowly } from "../application/shown.ts";
 import { sh } from "../machines/first-site.ts";
 import { inSiteConsole } from "../manual/site-console.ts";
 import { heal, protectedPair } from "../replicated/pair.ts";
@@ -12,6 +12,7 @@ import { lab } from "../system.ts";
 import { declare } from "./declare.ts";
 import { applyEdit, controller, init, printed, typed, useMachines } from "./site.ts";
 import {
+  allIsUp,
   blockOrders,
   canLogIn,
   database,

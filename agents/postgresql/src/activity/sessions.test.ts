@@ -196,6 +196,7 @@ describe.skipIf(!canRunPostgres)("a primary with clients", () => {
     expect(statements).toContainEqual(
       expect.objectContaining({ database: shop, calls: 1, query: "SELECT pg_sleep($1), $2, $3" }),
     );
+    expect(statements).not.toContainEqual(expect.objectContaining({ database: "postgres" }));
     expect(statements?.[0]?.totalMs).toBeGreaterThanOrEqual(1000);
   });
 

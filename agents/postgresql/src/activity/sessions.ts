@@ -38,7 +38,7 @@ const sessionsSql = (hasText: boolean): string => `SELECT json_build_object('wai
       'queryAt', ${epochMs("query_start")}, 'query', ${hasText ? "query" : "NULL"})
     FROM pg_stat_activity WHERE ${isListed} ORDER BY xact_start, state_change));`;
 
-/** The extension's view shows all databases, so it is created only in `postgres`. That commit doesn't wait for the replica. */
+/** The extension's view shows all databases, so it is created only in `postgres`. That commit doesn't wait for the replica. The resource agent's checks are left out. */
 const statementsSql = (hasText: boolean): string => String.raw`
 SELECT EXISTS (SELECT FROM pg_settings WHERE name = 'pg_stat_statements.max') AS is_loaded,
   NOT EXISTS (SELECT FROM pg_extension WHERE extname = 'pg_stat_statements') AS is_missing \gset
@@ -52,7 +52,7 @@ SELECT extnamespace::regnamespace AS home FROM pg_extension WHERE extname = 'pg_
 SELECT to_json(ARRAY(SELECT json_build_object('user', rolname, 'database', datname, 'calls', calls, 'totalMs', round(total_exec_time),
     'share', least(total_exec_time / sum(total_exec_time) OVER (), 1), 'query', query)
   FROM :home.pg_stat_statements(${hasText}) LEFT JOIN pg_roles r ON r.oid = userid LEFT JOIN pg_database d ON d.oid = dbid
-  WHERE total_exec_time > 0 ORDER BY total_exec_time DESC LIMIT 10));
+  WHERE total_exec_time > 0 AND (rolname, datname) IS DISTINCT FROM ('postgres', 'postgres') ORDER BY total_exec_time DESC LIMIT 10));
 \endif
 `;
 
