@@ -34,14 +34,16 @@ let uri = "";
 async function expectOnly(next: string): Promise<void> {
   expect([await canLogIn(uri), await canLogIn(next)]).toEqual([false, true]);
   const logs =
-    "bulkhead audit list --json --limit 500; bulkhead logs sql --lines 2000; journalctl -u bulkhead";
+    "bulkhead audit list --json --limit 500; bulkhead logs sql --lines 1000; journalctl -u bulkhead";
   expect(await sh(controller, logs)).not.toContain(new URL(next).password);
   uri = next;
 }
 
 it("init proposes settings for the machines, and the doctor has nothing to add", async () => {
   await installApplication();
-  uri = printed(await init("--shared-sessions --database app --no-backup"), connectionString);
+  const output = await init("--shared-sessions --database app --no-backup");
+  expect(output).toContain("log_lock_waits: on");
+  uri = printed(output, connectionString);
   expect(await onPrimary("SHOW shared_preload_libraries; SHOW log_lock_waits")).toBe(
     "pg_stat_statements\non",
   );

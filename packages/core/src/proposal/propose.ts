@@ -249,6 +249,7 @@ function withGroup(site: Site, chosen: Chosen): PlainMap {
   };
   const stem =
     kind === "postgresql" ? "sql" : (/[a-z][a-z\d]{0,19}/.exec(unit.toLowerCase())?.[0] ?? "service");
+  const settings = databaseSettings(site, names);
   const server: PlainMap =
     kind === "postgresql"
       ? {
@@ -256,7 +257,7 @@ function withGroup(site: Site, chosen: Chosen): PlainMap {
             type: "replicatedPostgresql",
             dependsOn: ["ip"],
             waitForFencing: false,
-            ...settingsFor(site, names),
+            ...(Object.keys(settings).length > 0 && { settings }),
           },
         }
       : { server: { type: "genericService", unit, dependsOn: ["ip"] } };
@@ -266,10 +267,11 @@ function withGroup(site: Site, chosen: Chosen): PlainMap {
 }
 
 /** Without both machines' facts, the doctor proposes them later. */
-function settingsFor(site: Site, names: readonly string[]): PlainMap {
-  const machines = names.flatMap((name) => surveyOf(site, name)?.tunable ?? []);
-  const settings = machines.length === names.length ? proposeSettings(machines) : {};
-  return Object.keys(settings).length > 0 ? { settings } : {};
+export function databaseSettings(site: Site, names: readonly string[]): Record<string, string> {
+  const machines = machinesNamed(site.machines, names).flatMap(
+    ({ name }) => surveyOf(site, name)?.tunable ?? [],
+  );
+  return machines.length === names.length ? proposeSettings(machines) : {};
 }
 
 /** All of these devices can lose power with their node, so the watchdog follows them where it can. */

@@ -6,6 +6,7 @@ import {
   type Answers,
   canFenceWith,
   clustersFor,
+  databaseSettings,
   type FencingAnswers,
   fenceForms,
   fenceKinds,
@@ -124,8 +125,11 @@ async function askForService(tools: Tools, site: Site): Promise<Proposal | null>
     else if ("answer" in result) next = result.answer;
     else if (needsFencing(site, answers) && !asked.has("fencing")) next = "fencing";
     else if (kind === "website" && !asked.has("url")) next = "url";
-    else if (kind !== "website") return result;
-    else if (trial && (await sites.wantsOtherPage(trial))) next = "url";
+    else if (kind !== "website") {
+      if (kind === "postgresql")
+        showSettings(dialog, databaseSettings({ ...site, surveys }, answers.machines));
+      return result;
+    } else if (trial && (await sites.wantsOtherPage(trial))) next = "url";
     else {
       const application = await sites.application(foundApplication({ ...site, surveys }, answers));
       const final = proposeService(
@@ -135,6 +139,14 @@ async function askForService(tools: Tools, site: Site): Promise<Proposal | null>
       if ("file" in final) return final;
     }
   }
+}
+
+function showSettings(dialog: Tools["dialog"], settings: Record<string, string>): void {
+  const lines = Object.entries(settings).map(([name, value]) => `\n  ${name}: ${value}`);
+  if (lines.length > 0)
+    dialog.say(
+      `PostgreSQL gets these settings for the machines. You can change them in the fleet file.${lines.join("")}`,
+    );
 }
 
 type Question = (tools: Tools, site: Site, answers: Answers) => Promise<Partial<Answers>>;
