@@ -45,6 +45,8 @@ export class FakePair {
   checksumError: string | null = null;
   /** The time of the backup that a restore would start from. Null if there is none. */
   backupAt: number | null = null;
+  /** By login. */
+  readonly passwords: Map<string, string | undefined> = new Map();
   findings: PublishedFinding[] = [];
   overrides: DatabaseStatus["overrides"] = [];
   /** For example "restart db-2" and "move db-2". */
@@ -157,6 +159,12 @@ export class FakePair {
       return ok({ queues: [], sessions: [], sessionCount: 0, statements: null, statementsError: null });
     if (request.ask === "signal")
       return ok({ result: request.pid === 7 ? "sent" : "gone", user: "app", database: "shop" });
+    if (request.ask === "create") this.passwords.set(request.name, password);
+    if (request.ask === "setPassword") this.passwords.set(request.login, password);
+    if (request.ask === "retirePassword") {
+      this.passwords.delete(request.login === request.name ? `${request.name}.alt` : request.name);
+      return ok({});
+    }
     if (request.ask === "setPassword")
       return ok({ loginError: null, database: request.name, isForReplication: false });
     if (request.ask === "tunable")
