@@ -2,7 +2,7 @@
 
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { totalmem } from "node:os";
-import { proposeSettings } from "@bulkhead/core/mscs/tuning";
+import { proposeSettings } from "@bulkhead/core/fleet/postgresql";
 import { execute, startDialog } from "@bulkhead/runtime";
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { createReader } from "./facts/config-files.ts";

@@ -1,5 +1,5 @@
 /** Edits the replicated database of a fleet file. */
-import { tunedSettings } from "@bulkhead/core/mscs/tuning";
+import { tunedSettings } from "@bulkhead/core/fleet/postgresql";
 import { parseDocument } from "yaml";
 
 const resource = ["mscs", "data", "groups", "sql", "resources", "db"];

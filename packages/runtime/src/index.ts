@@ -9,7 +9,7 @@ export * from "./hook-launcher.ts";
 export * from "./local-socket.ts";
 export * from "./logger.ts";
 export * from "./machine.ts";
-export { usableMemoryBytes } from "./memory.ts";
+export * from "./memory.ts";
 export * from "./mount-usage.ts";
 export * from "./next-read.ts";
 export * from "./observations.ts";

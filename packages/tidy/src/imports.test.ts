@@ -69,7 +69,6 @@ const allowed: Record<string, readonly string[]> = {
   "agents/node": [
     "core/fields",
     "core/fleet",
-    "core/mscs/tuning",
     "core/firewall",
     "core/keepalived",
     "core/names",
@@ -123,7 +122,7 @@ const allowed: Record<string, readonly string[]> = {
     "pacemaker",
     "types:core",
   ],
-  e2e: ["testkit", "core/fleet", "core/doctor/coverage", "core/mscs/tuning", "core/problems"],
+  e2e: ["testkit", "core/fleet", "core/doctor/coverage", "core/problems"],
   scripts: ["spec", "tidy/source"],
 };
 

@@ -2,7 +2,7 @@
 import { existsSync, globSync } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { assignmentsIn, chosenSettings } from "@bulkhead/core/mscs/tuning";
+import { assignmentsIn, chosenSettings } from "@bulkhead/core/fleet/postgresql";
 import type { Survey } from "@bulkhead/core/proposal";
 import { readTextOrEmpty, usableMemoryBytes } from "@bulkhead/runtime";
 

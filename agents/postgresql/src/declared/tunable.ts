@@ -1,6 +1,7 @@
 /** Reads what decides the settings that the doctor proposes for a running server. */
+
+import { chosenSettings, tunedSettings } from "@bulkhead/core/fleet/postgresql";
 import type { Tunable } from "@bulkhead/core/mscs";
-import { chosenSettings, tunedSettings } from "@bulkhead/core/mscs/tuning";
 import { usableMemoryBytes } from "@bulkhead/runtime";
 import { type PairDatabase, runningLayout } from "../server/database.ts";
 import { diskOf, type Machine } from "../server/machine.ts";

@@ -1,7 +1,7 @@
 /** The problems of a replicated database's declared settings and of the source that it follows, and the risks of missing checksums and default settings. */
 import { fixTo, fixWith } from "../fixes/fix.ts";
 import { defineMessages, formatList, render, serviceId, withPeriod } from "../fleet/index.ts";
-import { proposeSettings } from "../mscs/databases/tuning.ts";
+import { proposeSettings } from "../fleet/postgresql/tuning.ts";
 import {
   type Database,
   type DatabaseReading,

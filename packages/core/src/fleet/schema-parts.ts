@@ -59,3 +59,15 @@ export type ServedCertificate = z.infer<typeof servedCertificate>;
 export function rows<T extends z.ZodType>(row: T): z.ZodArray<T> {
   return z.array(row).max(4096);
 }
+
+/** What decides the PostgreSQL settings that are proposed for a machine. */
+export const tunable = z.object({
+  memoryBytes: count,
+  /** On the file system of the WAL. */
+  freeBytes: count,
+  /** The library pg_stat_statements is installed. */
+  hasStatements: z.boolean(),
+  /** Those of the settings that an admin has set. */
+  chosen: z.array(name).max(100),
+});
+export type Tunable = z.infer<typeof tunable>;

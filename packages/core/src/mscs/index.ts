@@ -1,5 +1,7 @@
 /** MSCS: resources, dependencies, groups, quorum, and the CIB model. */
 
+export * from "../fleet/postgresql/config-syntax.ts";
+export type { Tunable } from "../fleet/schema-parts.ts";
 export * from "./adoption/adopt.ts";
 export * from "./adoption/drift.ts";
 export type * from "./adoption/existing.ts";
@@ -43,7 +45,6 @@ export * from "./commands/table.ts";
 export * from "./databases/certificate.ts";
 export * from "./databases/checksums.ts";
 export * from "./databases/clients.ts";
-export * from "./databases/config-syntax.ts";
 export * from "./databases/cutover.ts";
 export * from "./databases/database.ts";
 export * from "./databases/declared.ts";
@@ -57,7 +58,6 @@ export {
 export * from "./databases/job-refusals.ts";
 export * from "./databases/job-steps.ts";
 export * from "./databases/lock-queues.ts";
-export type { ReadOnly, Tunable } from "./databases/message-parts.ts";
 export type * from "./databases/messages.ts";
 export * from "./databases/move-in/compare.ts";
 export type * from "./databases/move-in/facts.ts";

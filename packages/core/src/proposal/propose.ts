@@ -11,7 +11,7 @@ import {
 } from "../draft/machines.ts";
 import { entriesAt, keysOfAll, listAt, mapAt, type PlainMap, setAt, textAt } from "../draft/plain-data.ts";
 import { formatList, getOwn, isIpv4, isSameName } from "../fleet/index.ts";
-import { proposeSettings } from "../mscs/databases/tuning.ts";
+import { proposeSettings } from "../fleet/postgresql/tuning.ts";
 import { fenceForms, fenceQuestions, proposedDevice } from "../mscs/fencing/forms.ts";
 import { attemptParameter } from "../mscs/index.ts";
 import { secretReference } from "../secrets/index.ts";

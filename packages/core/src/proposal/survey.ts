@@ -2,8 +2,7 @@
 
 import * as z from "zod";
 import { machineRoleNames } from "../fleet/machine-roles.ts";
-import { address, count, name, port, programOutput, rows } from "../fleet/schema-parts.ts";
-import { tunable } from "../mscs/databases/message-parts.ts";
+import { address, count, name, port, programOutput, rows, tunable } from "../fleet/schema-parts.ts";
 
 const url = z.string().regex(/^[\x21-\x7e]{1,2048}$/);
 const route = {

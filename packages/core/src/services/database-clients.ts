@@ -2,8 +2,7 @@
 import { fixTo, type WrittenFix } from "../fixes/fix.ts";
 import { defineMessages, escapeControls, formatList } from "../fleet/index.ts";
 import { lockQueueText } from "../mscs/databases/lock-queues.ts";
-import type { LockQueue, ReadOnly } from "../mscs/databases/message-parts.ts";
-import type { PostgresFacts } from "../mscs/readiness/facts.ts";
+import type { LockQueue, PostgresFacts, ReadOnly } from "../mscs/readiness/facts.ts";
 import type { MscsGroup } from "../mscs/types.ts";
 import type { Status } from "./service.ts";
 import { explain, partlyDown } from "./status.ts";

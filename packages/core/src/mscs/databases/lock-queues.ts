@@ -1,7 +1,7 @@
 /** Finds the sessions at the head of the waits for locks, and decides when such a queue is a problem. */
 import { escapeControls } from "../../fleet/index.ts";
 import { duration, plural } from "../../format/format.ts";
-import type { Blocker, LockQueue } from "./message-parts.ts";
+import type { Blocker, LockQueue } from "../readiness/facts.ts";
 
 /** A session that waits for a lock. */
 export interface Waiter {

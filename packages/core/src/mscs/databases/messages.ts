@@ -1,9 +1,10 @@
 /** The requests of the command `node.database`, and their answers. */
 import * as z from "zod";
-import { count, longValue, name, rows, sentence } from "../../fleet/schema-parts.ts";
+import { count, longValue, name, rows, sentence, tunable } from "../../fleet/schema-parts.ts";
 import { backupAnswers, backupRequests } from "../backups/messages.ts";
+import { blocker, lockQueue } from "../readiness/facts.ts";
 import { mscsPolicy } from "../types.ts";
-import { blocker, lockQueue, target, time, tunable, word } from "./message-parts.ts";
+import { target, time, word } from "./message-parts.ts";
 import { settingNamePattern } from "./setting-names.ts";
 
 /** Process IDs are reused, so the start times say which session and query are meant. A null `queryAt` is any query. */

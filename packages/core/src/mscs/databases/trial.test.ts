@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { assignmentsIn, settingLines } from "./config-syntax.ts";
+import { assignmentsIn, settingLines } from "../../fleet/postgresql/config-syntax.ts";
 import { statusFindings, type TrialFacts, trialFindings } from "./trial.ts";
 
 const facts: TrialFacts = {

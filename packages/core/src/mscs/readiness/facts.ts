@@ -4,7 +4,6 @@
  */
 import * as z from "zod";
 import { count, longValue, name, rows, sentence } from "../../fleet/schema-parts.ts";
-import { lockQueue, readOnly } from "../databases/message-parts.ts";
 
 /** A missing prerequisite on this node. `text` and `fix` are sentences without the final period. */
 const missingPrerequisite = z.object({
@@ -31,6 +30,27 @@ export type ServiceFact = z.infer<typeof service>;
 
 /** Each rule's file and line, and a digest of it without its passwords. Null if the node cannot see the file. */
 const accessRules = rows(z.object({ at: name, digest: name })).nullable();
+
+/** The session that another one waits for. It has no query text, so every role may see it. */
+export const blocker = z.object({
+  /** 0 for a prepared transaction. */
+  pid: count,
+  user: name.nullable(),
+  application: name.nullable(),
+  isIdle: z.boolean(),
+  transactionS: count.nullable(),
+  /** The identifier of a prepared transaction. */
+  preparedAs: longValue.nullish(),
+});
+export type Blocker = z.infer<typeof blocker>;
+
+/** The sessions that wait for one blocker, directly or behind each other. `waitS` is the longest wait. */
+export const lockQueue = z.object({ blocker, database: name.nullable(), sessions: count, waitS: count });
+export type LockQueue = z.infer<typeof lockQueue>;
+
+/** The databases in which the owner's transactions are read-only, and the statement that has set that. Null is a configuration file. */
+const readOnly = z.object({ databases: z.array(name).max(5), total: count, by: longValue.nullable() });
+export type ReadOnly = z.infer<typeof readOnly>;
 
 /** A node's side of a PostgreSQL resource. It contains no password, and nothing that is derived from one. */
 const postgres = z.object({

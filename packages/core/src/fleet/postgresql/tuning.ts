@@ -1,5 +1,5 @@
 /** The settings that `init` and the doctor propose for a database's machines. PostgreSQL's defaults suit a machine with 512 MB. */
-import type { Tunable } from "./message-parts.ts";
+import type { Tunable } from "../schema-parts.ts";
 
 const mb = 2 ** 20;
 

@@ -1,5 +1,5 @@
 /** Reads and writes the syntax of postgresql.conf. */
-import { present } from "../../fleet/index.ts";
+import { present } from "../index.ts";
 
 export const configValue = (value: string): string => `'${value.replaceAll(/['\\]/g, "$&$&")}'`;
 
