@@ -4,6 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, type Page, test } from "@playwright/test";
 import { mutate, query } from "../src/system.ts";
+import { clippedContent } from "./clipping.ts";
 import { reportFault } from "./fake-fleet.ts";
 import { nodeRow, serviceRow } from "./rows.ts";
 import { hasLab, signIn } from "./session.ts";
@@ -167,6 +168,19 @@ test("a silenced machine is still shown as serving", async () => {
   await expect(machine).toHaveText("Serving, silenced");
   await mutate("work.end", { name: "web-2" });
   await expect(machine).toHaveText("Serving");
+});
+
+test("a silenced machine that is off says so, also on a phone", async () => {
+  const size = page.viewportSize() ?? { width: 1440, height: 900 };
+  await mutate("work.begin", { name: "web-3", reason: "New disk", forMs: 600_000 });
+  await reportFault("host-lost");
+  await expect(page.locator('[data-machine="web-3"] [data-role]')).toHaveText("Unreachable, silenced");
+  for (const width of [390, 1280]) {
+    await page.setViewportSize({ ...size, width });
+    expect(await clippedContent(page)).toEqual([]);
+  }
+  await page.setViewportSize(size);
+  await mutate("work.end", { name: "web-3" });
 });
 
 test("a contact point is untested, then failing with the reason, and ready once a test arrives", async () => {

@@ -38,8 +38,7 @@ export function nodeDownText(node: string, { view, failovers, services }: Facts)
     const last = lastOf(service);
     const outage = service.lastOutage;
     // An older takeover is not news: the node has been back since.
-    const isCurrent = outage !== undefined && outage.endedAt >= service.since;
-    return isCurrent && last?.from === node && lossCauses.includes(last.cause)
+    return outage && hasJustRecovered(service) && last?.from === node && lossCauses.includes(last.cause)
       ? [{ id: service.id, outageMs: outage.endedAt - outage.startedAt }]
       : [];
   });
@@ -50,7 +49,13 @@ export function nodeDownText(node: string, { view, failovers, services }: Facts)
     const longest = duration(Math.max(...moved.map(({ outageMs }) => outageMs)));
     return `${node} failed. ${sentence(moved, "now runs", "now run")} on ${survivor} (${longest} interruption).${risk}`;
   }
-  return `${missing}${running.length > 0 ? ` ${sentence(running, "still runs", "still run")} on ${survivor}.` : ""}${risk}`;
+  if (running.length === 0) return `${missing}${risk}`;
+  const adverb = running.some(hasJustRecovered) ? "now" : "still";
+  return `${missing} ${sentence(running, `${adverb} runs`, `${adverb} run`)} on ${survivor}.${risk}`;
+}
+
+function hasJustRecovered({ lastOutage, since }: Service): boolean {
+  return lastOutage !== undefined && lastOutage.endedAt >= since;
 }
 
 function sentence(services: readonly { id: string }[], singular: string, plural: string): string {
