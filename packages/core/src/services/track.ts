@@ -3,7 +3,7 @@
  * interruption that is over before any report shows it is still recorded.
  */
 import { defineMessages, render } from "../fleet/index.ts";
-import { detailOf, renderNode } from "./nodes.ts";
+import { detailOf, having, ownersOf, renderNode } from "./nodes.ts";
 import { withOngoingOutage } from "./ongoing-outage.ts";
 import type {
   NodeVerdict,
@@ -284,7 +284,9 @@ function missedInterruption(
     const status = renderStatus({ ...down("transition", message), isPlanned });
     return { status, startedAt: Math.min(startedAt, failedAt), endedAt };
   }
-  if (gone.length === 0) return null;
+  // Without a node that has the clients now, the interruption may still last.
+  const hasSuccessor = having(ownersOf(verdict.nodes), "works", "unchecked", "pending").length > 0;
+  if (gone.length === 0 || !hasSuccessor) return null;
   const isTotal = service.nodes.every((old) => old.share === 0 || gone.some(({ node }) => node === old.node));
   const cause = gone.some(({ health }) => health === "lost") ? "node-lost" : "hosts-failing";
   const status = renderStatus((isTotal ? down : partlyDown)(cause, say("taken-over", gone)));

@@ -484,3 +484,16 @@ it("does not blame a lost host when the other one pauses", () => {
   run(2, alone, null);
   expect(changes.slice(before).map((change) => change.replace(/^\d+ /, ""))).toEqual(["unknown", "degraded"]);
 });
+
+it("records no takeover while the remaining node has no quorum", () => {
+  const { run, changes, service } = pair();
+  run(5, {});
+  const before = changes.length;
+  const nodes = sampleView().nodes.map((node) =>
+    node.name === "db-1" ? { ...node, state: "unclean" as const } : node,
+  );
+  run(4, {}, { nodes: ["db-2"] });
+  run(5, { hasQuorum: false, nodes, ...group("unknown", { owner: null }) }, { nodes: ["db-2"] });
+  expect(service()?.state).toBe("unknown");
+  expect(changes.slice(before).filter((change) => change.includes("down"))).toEqual([]);
+});
