@@ -12,7 +12,7 @@ export function overlaps(a: Span, b: Span): boolean {
   );
 }
 
-/** Each in the words of its loss. A lost host only counts as not reporting while its peers are silent, and just before it is back. */
+/** Each in the words of its loss. A lost host counts as not reporting once its peers hear it again, just before it is back. */
 export function lostHosts({ troubles }: Troubles): IncidentProblem[] {
   return troubles.flatMap((problem) => {
     if (problem.code === "host-lost") return problem;

@@ -51,8 +51,10 @@ export const say = defineMessages({
       repairFix(facts),
     ),
   "no-owner": ({ cluster, nodes }: RuleFacts) => {
-    const missing = nodes.filter(({ health }) => health !== "works");
-    const isConverging = having(nodes, "pending").length > 0 || missing.length === 0;
+    const isJoining = having(nodes, "pending").length > 0;
+    // A lost host, which may have been gone for long, does not keep the others from converging.
+    const missing = nodes.filter(({ health }) => health !== "works" && !(isJoining && health === "lost"));
+    const isConverging = isJoining || missing.length === 0;
     return explain(
       `no host takes new clients${aside(missing)}`,
       isConverging ? heartbeatFix(cluster) : agentFix,

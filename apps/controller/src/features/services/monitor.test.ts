@@ -2,10 +2,12 @@
 import type { ClusterView } from "@bulkhead/core/mscs";
 import { samplePairStatus, sampleResourceView, sampleView } from "@bulkhead/core/mscs/testing/sample";
 import type { Probe } from "@bulkhead/core/probes";
+import { createProblem } from "@bulkhead/core/problems";
 import type { Hook, RuleView, WlbsStatus } from "@bulkhead/core/wlbs";
 import { sampleRule } from "@bulkhead/core/wlbs/testing/sample";
 import { describe, expect, it, vi } from "vitest";
 import { memberView, ruleView } from "../../testing/statuses.ts";
+import { withServiceProblems } from "../status/service-problems.ts";
 import { cluster, group, type Host, pair, webPolicy } from "./testing/monitor-rig.ts";
 
 const probe = {
@@ -475,12 +477,23 @@ describe("a pair that leaves maintenance", () => {
 });
 
 it("does not blame a lost host when the other one pauses", () => {
-  const { run, changes, service } = cluster();
+  const { run, changes, service, monitor } = cluster();
   run(5, {}, {});
   run(20, alone, null);
   const before = changes.length;
   run(8, null, null);
   expect(service()).toMatchObject({ state: "unknown", nodes: [{ health: "silent" }, { health: "lost" }] });
+  const silences = ["web-1", "web-2"].map((node) =>
+    createProblem(
+      "host-not-reporting",
+      { kind: "wlbs", name: "web" },
+      { key: node, nodes: [node], args: { node, isOnline: false } },
+    ),
+  );
+  expect(withServiceProblems(silences, monitor.list(), 0).map(({ code }) => code)).toEqual([
+    "host-not-reporting",
+    "host-lost",
+  ]);
   run(2, alone, null);
   expect(changes.slice(before).map((change) => change.replace(/^\d+ /, ""))).toEqual(["unknown", "degraded"]);
 });
@@ -496,4 +509,11 @@ it("records no takeover while the remaining node has no quorum", () => {
   run(5, { hasQuorum: false, nodes, ...group("unknown", { owner: null }) }, { nodes: ["db-2"] });
   expect(service()?.state).toBe("unknown");
   expect(changes.slice(before).filter((change) => change.includes("down"))).toEqual([]);
+});
+
+it("does not blame a lost host while the other one converges", () => {
+  const { run, service } = cluster();
+  run(5, alone, null);
+  run(4, { ...none, host: { state: "converging", members: [], cause: "listening" } }, null);
+  expect(service()).toMatchObject({ state: "down", reason: "no host takes new clients (web-1: listening)" });
 });

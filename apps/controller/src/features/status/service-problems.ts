@@ -48,8 +48,25 @@ export function withServiceProblems(
   return [
     ...problems,
     ...certificates,
-    ...others.filter((problem) => !isRedundant(problem, troubled) && !isExpected(problem)),
+    ...others
+      .filter((problem) => !isRedundant(problem, troubled) && !isExpected(problem))
+      .map((problem) => withKnownLoss(problem, troubled)),
   ];
+}
+
+/** A lost host's peers cannot confirm the loss while they are silent or converging, but its services remember it. */
+function withKnownLoss(problem: Problem, troubled: readonly Service[]): Problem {
+  const {
+    code,
+    place,
+    key,
+    nodes: [node = ""],
+  } = problem;
+  const isLost = ({ nodes }: Service): boolean =>
+    nodes.some((one) => one.node === node && one.health === "lost");
+  if (code !== "host-not-reporting" || !troubled.some(isLost)) return problem;
+  const { message } = createProblem("host-lost", place, { key, args: { node, isOnline: false } });
+  return { ...problem, code: "host-lost", message };
 }
 
 function codeOf(service: Service, others: readonly Problem[], now: number): ProblemCode | null {
