@@ -35,6 +35,15 @@ it.each<[string, Step[], string[]]>([
     [unreported, [serving, "pending"], [serving, "pending"], [serving, "passing"]],
     ["down", "down", "down", "up"],
   ],
+  [
+    "a lost node's old state, which Pacemaker shows while the node rejoins",
+    [
+      [down("node-lost", message), "unchecked"],
+      [serving, "pending"],
+      [down("transition", message), "unchecked"],
+    ],
+    ["down", "down", "down"],
+  ],
 ])("an outage lasts through %s", (_, steps, states) => {
   expect(statesAfter(...steps)).toEqual(states);
 });

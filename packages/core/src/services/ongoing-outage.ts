@@ -11,15 +11,18 @@ const say = defineMessages({
   unconfirmed: () => explain("no outside check has shown yet that it is back"),
 });
 
-/** The nodes' own checks may have missed these outages, so they cannot end them either. */
-const seenFromOutside: readonly ServiceCause[] = ["no-report", "outside-check"];
+/**
+ * The nodes alone cannot end these outages. Their own checks may have missed the first two. With the others, Pacemaker can briefly show a
+ * group where it last ran, such as on a node that has just rebooted.
+ */
+const needConfirmation: readonly ServiceCause[] = ["no-report", "outside-check", "node-lost", "no-quorum"];
 
 export function withOngoingOutage(current: Service, verdict: Verdict): Verdict {
   if (current.state !== "down" || current.isNew || current.rootCause !== undefined) return verdict;
   const { state, cause, outside } = verdict;
   const isChecking = outside?.state === "pending" || outside?.state === "failing";
   const isUndecided = state === "unknown" && (cause === "pending" || (cause === "no-report" && isChecking));
-  const isUnconfirmed = isServed(verdict) && isChecking && seenFromOutside.includes(current.cause);
+  const isUnconfirmed = isServed(verdict) && isChecking && needConfirmation.includes(current.cause);
   if (!isUndecided && !isUnconfirmed) return verdict;
   const message = isUndecided ? say("undecided", verdict) : say("unconfirmed");
   return { ...verdict, ...down(current.cause, message), isPlanned: current.isPlanned };

@@ -360,3 +360,12 @@ describe("a replica", () => {
     ]);
   });
 });
+
+it("blames the witness for a lack of quorum only if the witness has failed", () => {
+  const { live, report, look } = setUp();
+  const blamed = () => look().problems.find(({ code }) => code === "no-quorum")?.concerns;
+  report({ hasQuorum: false });
+  expect(blamed()).toBeUndefined();
+  live.status("witness-1", { service: "witness", witness: { running: false, lastError: null } });
+  expect(blamed()).toBe("witness-1");
+});

@@ -108,8 +108,12 @@ function quorumProblems({ policy, live }: PairFacts, { view, from }: ReportedVie
   const mayForce = isAccepted && !policy.groups.some(hasReplicatedDatabase);
   const witness = unreachedWitness(policy, view);
   const args = { cluster: policy.cluster, node: from, peer, witness, mayForce };
+  // A node that has just booted has not reached a healthy witness yet either.
+  const { online, status } = live.get(witness ?? "") ?? {};
+  const isWitnessLost =
+    witness !== null && (!online || (status?.service === "witness" && !status.witness.running));
   if (view.isQuorumForced === true) return [{ code: "quorum-forced", args }];
-  return view.hasQuorum ? [] : [{ code: "no-quorum", args, ...(witness !== null && { concerns: witness }) }];
+  return view.hasQuorum ? [] : [{ code: "no-quorum", args, ...(isWitnessLost && { concerns: witness }) }];
 }
 
 function viewProblems({ policy }: PairFacts, view: ClusterView): Draft[] {
