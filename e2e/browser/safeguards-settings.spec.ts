@@ -163,7 +163,7 @@ test("an unapplied plan keeps what was deployed after it, and asks about a confl
   await deploy(() => yaml);
 });
 
-// It comes last, because the pair keeps its replicated database.
+// These come last, because the pair keeps its replicated database.
 test("the restore dialog shows the time as typed and in UTC, 20 times in one tab", async ({ browser }) => {
   await reportFault("replicated");
   await expect.poll(() => query("deployments.list", { limit: 1 })).toMatchObject([{ state: "done" }]);
@@ -193,4 +193,29 @@ test("the restore dialog shows the time as typed and in UTC, 20 times in one tab
   await tab.getByRole("link", { name: "Machines" }).first().click();
   await expect(tab.getByRole("heading", { name: "Machines" })).toBeVisible();
   await context.close();
+});
+
+test("a database's page terminates a blocker, and Esc keeps a new password on the screen", async () => {
+  await openPage(page, "/services?id=data/sql#activity");
+  await expect(
+    page.getByText(/^499 sessions in shop .* process 7 \(user app, application "<b>shop/),
+  ).toBeVisible();
+  await expect(page.getByRole("table", { name: "Statements that cost most" })).toContainText("<img src=x>");
+  await button("Terminate 7").click();
+  await button("Terminate session").click();
+  await expect(dialog()).toHaveCount(0);
+  expect(JSON.stringify(await query("audit.list", { limit: 5 }))).toContain("database.terminate");
+  for (const [action, label] of [
+    ["Create database", "Name"],
+    ["Change password", "User"],
+  ] as const) {
+    await button(action).click();
+    await field(label).fill("shop");
+    await dialog().getByRole("button", { name: action }).click();
+    await expect(field("Connection string")).toContainText("postgresql://shop:");
+    await page.keyboard.press("Escape");
+    await expect(dialog()).toContainText("Copy the connection string first");
+    await button("Close").last().click();
+    await expect(dialog()).toHaveCount(0);
+  }
 });

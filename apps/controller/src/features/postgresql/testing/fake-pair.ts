@@ -1,6 +1,7 @@
 /** Makes the fake agents of the pair data act like the nodes of a replicated PostgreSQL. */
 
 import {
+  type DatabaseActivity,
   type DatabaseRequest,
   type DatabaseStatus,
   declaredDatabases,
@@ -25,6 +26,34 @@ interface Server {
   limit: string | undefined;
   /** It did not start with the declared value, and runs with the previous one. */
   rejected?: string | undefined;
+}
+
+/** Process 7 has left a transaction open, and 499 sessions wait for it. */
+function activityOf(hasText: boolean): DatabaseActivity {
+  const client = { user: "app", database: "shop", application: "<b>shop</b>", transactionS: 80 };
+  const query = hasText ? "UPDATE orders SET note = '<img src=x>'" : null;
+  const common = {
+    ...client,
+    connectedAt: 1,
+    address: "10.77.0.1",
+    stateS: 60,
+    wait: null,
+    queryAt: 2,
+    query,
+  };
+  const waiting = Array.from({ length: 499 }, (_, at) => ({
+    ...common,
+    pid: 100 + at,
+    state: "running" as const,
+    blockedBy: 7,
+  }));
+  return {
+    queues: [{ blocker: { ...client, pid: 7, isIdle: true }, database: "shop", sessions: 499, waitS: 60 }],
+    sessions: [{ ...common, pid: 7, state: "in-transaction", blockedBy: null }, ...waiting],
+    sessionCount: 500,
+    statements: [{ user: "app", database: "shop", calls: 9000, totalMs: 4200, share: 0.8, query }],
+    statementsError: null,
+  };
 }
 
 export class FakePair {
@@ -155,8 +184,7 @@ export class FakePair {
         subscriptions: [],
       });
     }
-    if (request.ask === "activity")
-      return ok({ queues: [], sessions: [], sessionCount: 0, statements: null, statementsError: null });
+    if (request.ask === "activity") return ok(activityOf(request.hasText));
     if (request.ask === "signal")
       return ok({ result: request.pid === 7 ? "sent" : "gone", user: "app", database: "shop" });
     if (request.ask === "create") this.passwords.set(request.name, password);
