@@ -35,7 +35,7 @@ export function ActivitySection({ target }: { target: DatabaseTarget }): ReactNo
   );
   const [chosen, setChosen] = useState<ChosenSignal | null>(null);
   return (
-    <div id="activity" ref={isPending ? undefined : scrollIfLinked} className="min-w-0">
+    <div id="activity" ref={isPending ? undefined : scrollIfLinked} className="min-w-0 scroll-mt-16">
       <Section title="Activity">
         <div className="grid grid-cols-1 gap-4">
           <ErrorNotice error={error} />
