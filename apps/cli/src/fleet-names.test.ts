@@ -84,6 +84,7 @@ describe.each(inputs.filter(({ takes, path }) => takes && !/^(lab|audit) /.test(
         path === "move" && ownKind === "host"
           ? ["worker" as const]
           : (nameInputOf(command, other)?.kinds ?? []);
+      if (other.name() === "pid") return "1";
       return other.argChoices?.[0] ?? (kind && kind !== "node" ? full[kind] : "1m");
     };
     const wordsWith = (text: string, kind: ObjectKind): string[] => [
