@@ -1,9 +1,17 @@
 /** The production implementations of the WLBS module's dependencies. */
 
 import { solicit } from "@bulkhead/net/solicit";
-import { ConnectionReader, forgetNeighbors, readForwardedPorts, readNeighbors } from "@bulkhead/nft";
+import {
+  ConnectionReader,
+  closeSockets,
+  forgetNeighbors,
+  readForwardedPorts,
+  readIdleConnections,
+  readNeighbors,
+} from "@bulkhead/nft";
 import { createHookLauncher, runCommand, runWithLongTimeout, systemClock } from "@bulkhead/runtime";
 import { ListenerCache, readUnaccepted } from "@bulkhead/runtime/probes";
+import { tickle } from "./connections/tickle.ts";
 import type { WlbsDependencies } from "./dependencies.ts";
 import { DriverThread } from "./driver/driver-thread.ts";
 import { Offloads } from "./link/offloads.ts";
@@ -25,6 +33,9 @@ export function createDependencies(program: URL): WlbsDependencies {
       return new DriverThread({ program, node, clock, log, onThread, ...inputs }, listener);
     },
     readConnections: (vips, hasDnat) => connections.read(vips, hasDnat),
+    readIdleConnections,
+    closeSockets,
+    tickle,
     readListeners: (isFresh) => listeners.read(isFresh),
     readUnaccepted,
     readForwardedPorts,

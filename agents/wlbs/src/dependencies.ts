@@ -1,7 +1,14 @@
 /** The WLBS module's external dependencies: real implementations in `create-dependencies.ts`, fakes in tests. */
 
 import type { Listener, ProbeCheck } from "@bulkhead/core/probes";
-import type { Connection, DesiredState, Echoes, PortRange, WlbsStatus } from "@bulkhead/core/wlbs";
+import type {
+  Connection,
+  DesiredState,
+  Echoes,
+  IdleConnection,
+  PortRange,
+  WlbsStatus,
+} from "@bulkhead/core/wlbs";
 import type { CheckOutcome } from "@bulkhead/net";
 import type { Neighbors } from "@bulkhead/nft";
 import type { HookLauncher, Logger, MetricsAddress, ModuleContext } from "@bulkhead/runtime";
@@ -34,6 +41,11 @@ export interface WlbsDependencies {
   createDriver(inputs: DriverInputs, listener: DriverListener): SupervisedDriver;
   /** TCP connections to these addresses that this host serves or forwards. Rejects if they cannot all be listed. */
   readConnections(vips: readonly string[], hasDnat: boolean): Promise<Connection[]>;
+  readIdleConnections(vips: readonly string[]): Promise<IdleConnection[]>;
+  /** Returns how many were closed. */
+  closeSockets(connections: readonly Connection[]): Promise<number>;
+  /** Makes the clients of these connections send a packet. */
+  tickle(connections: readonly Connection[]): Promise<void>;
   /** Null if the sockets cannot be listed. Without `isFresh`, an earlier list is reused while nothing changes. Never rejects. */
   readListeners(isFresh: boolean): Promise<Listener[] | null>;
   /** Identifies the connections to a TCP port that wait to be accepted. Null if they cannot be listed. Never rejects. */

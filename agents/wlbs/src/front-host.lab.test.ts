@@ -19,6 +19,8 @@ test.skipIf(!canRunScenarios).concurrent.for(hostCounts)(
       split: { broken: 0 },
       loss: { of: 60, same: 60 },
       answers: { twice: 0, refused: 0 },
+      "idle streams": { hasQuiet: true, busy: unharmed, othersBroken: 0 },
+      "idle clients": { hasLost: true, othersBroken: 0 },
     });
   },
 );

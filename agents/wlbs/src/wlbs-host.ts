@@ -7,18 +7,22 @@ import type { Depth } from "@bulkhead/core/evidence";
 import { errorText } from "@bulkhead/core/fleet";
 import { resolveSecrets } from "@bulkhead/core/secrets";
 import {
+  classifierOf,
   classifyConnections,
   type DesiredState,
   forwardsFrames,
   type HostProblem,
   type MemberView,
+  ownsConnection,
   type RuleView,
   type WlbsPolicy,
   type WlbsStatus,
 } from "@bulkhead/core/wlbs";
-import type { CommandResult, HeartbeatKey } from "@bulkhead/protocol";
+import { type CommandResult, type HeartbeatKey, readConnections } from "@bulkhead/protocol";
 import { type ModuleContext, NextRead, startTaskLoop, type TaskLoop } from "@bulkhead/runtime";
 import { type Args, runCommand } from "./commands.ts";
+import { ConnectionPager, listingTimes } from "./connections/connection-pager.ts";
+import { IdleCloser } from "./connections/idle-closer.ts";
 import type { SupervisedDriver, WlbsDependencies } from "./dependencies.ts";
 import type { DriverStatus, KernelSample, MainThreadEvent } from "./driver/driver-types.ts";
 import { findOwnHost } from "./find-own-host.ts";
@@ -38,7 +42,6 @@ import { WorkerRunner } from "./workers/worker-runner.ts";
 const samplePeriodMs = 1_000;
 /** The pause between connection counts, as a multiple of the last count's duration. No pause while draining. */
 const countPauseFactor = 1_000;
-const maxCountPauseMs = 5_000;
 /** A host is at rest after this long without clients. Its counters show the next one. */
 const restAfterMs = 30_000;
 /** For clients that the counters take for outside checks, because they use the same source ports. */
@@ -65,6 +68,7 @@ export class WlbsHost {
   readonly #probes: ProbeRunner;
   readonly #hooks: HookRunner;
   readonly #reloads: DrainReloader;
+  readonly #idle: IdleCloser;
   readonly #workers: WorkerRunner;
   readonly #listeners: ListenerWatch;
   readonly #clients: ClientWatch;
@@ -72,6 +76,7 @@ export class WlbsHost {
   readonly #offloads: Pick<Offloads, "use">;
   readonly #traffic = new TrafficTotals();
   readonly #samples = new NextRead();
+  #pager = new ConnectionPager();
   #policy: WlbsPolicy | null = null;
   #driverStatus: DriverStatus | null = null;
   #openConnections = 0;
@@ -98,7 +103,10 @@ export class WlbsHost {
         context,
         nextIncarnation: () => this.#store.nextIncarnation(clock.nowMs()),
         wanted: () => this.#store.wanted,
-        onReplaced: () => this.#resendVerdicts(),
+        onReplaced: () => {
+          this.#pager = new ConnectionPager();
+          this.#resendVerdicts();
+        },
       },
       {
         onStatus: (status) => this.#onDriverStatus(status),
@@ -106,6 +114,7 @@ export class WlbsHost {
         onRequest: (request) => {
           if (request.kind === "probeNow") this.#probes.probeNow(request.rules);
           else if (request.kind === "testLink") this.#link.suspect();
+          else if (request.kind === "promptClients") void this.#promptClients(request.pages);
           else void this.#countNow();
         },
         onFinalCounters: ({ traffic }) => {
@@ -117,6 +126,7 @@ export class WlbsHost {
     );
     this.#hooks = new HookRunner(context, dependencies.hookLauncher);
     this.#reloads = new DrainReloader(context, dependencies.reloadUnit);
+    this.#idle = new IdleCloser(dependencies, log);
     this.#workers = new WorkerRunner(context, dependencies.createWorkerSystem(context.stateDir), (report) =>
       this.#driver.assignWorkers(report),
     );
@@ -358,6 +368,7 @@ export class WlbsHost {
     const onSampled = this.#samples.begin();
     this.#store.retry();
     if (this.#policy) void this.#useOffloads(this.#policy);
+    if (this.#policy) await this.#idle.run(this.#policy, () => this.status());
     try {
       await this.#readKernel();
     } catch (error) {
@@ -387,7 +398,8 @@ export class WlbsHost {
     this.#countedAt = startedAt;
     // The kernel scans its whole socket table for this, which takes longer on machines with more memory.
     const costMs = clock.monotonicMs() - startedAt;
-    this.#nextCountAt = startedAt + Math.min(maxCountPauseMs, costMs * countPauseFactor);
+    this.#nextCountAt =
+      startedAt + Math.min(listingTimes(this.#openConnections).countPauseMs, costMs * countPauseFactor);
   }
 
   async #checkLink(sample: KernelSample | null): Promise<void> {
@@ -444,7 +456,25 @@ export class WlbsHost {
     this.#sampleProblem = null;
     const sorted = classifyConnections(sorting, connections);
     this.#openConnections = sorted.open;
+    const pages = this.#pager.update(connections, this.#context.clock.monotonicMs());
+    if (pages.length > 0) this.#dispatch({ kind: "listed", pages });
     await this.#driver.counted({ ...sorted, generation: sorting.generation });
+  }
+
+  /** Never rejects. */
+  async #promptClients(pages: readonly Uint8Array[]): Promise<void> {
+    try {
+      const plane = await this.#driver.plane();
+      if (!plane) return;
+      const classifier = classifierOf(plane);
+      const own = pages.flatMap(readConnections).filter((one) => ownsConnection(classifier, one));
+      await this.#dependencies.tickle(own);
+    } catch (error) {
+      this.#context.log.warn(
+        { problem: errorText(error) },
+        "cannot reset the idle connections of a lost host",
+      );
+    }
   }
 
   /** If the driver has just exited, `#resendVerdicts` resends the verdicts to its replacement. */

@@ -3,6 +3,7 @@
 export * from "./backend.ts";
 export { ConnectionReader } from "./connections/connections.ts";
 export { readForwardedPorts } from "./connections/forwarded-ports.ts";
+export { closeSockets, readIdleConnections } from "./connections/idle-sockets.ts";
 export { NetlinkMonitor } from "./interfaces/link-monitor.ts";
 export * from "./interfaces/neighbors.ts";
 export * from "./nft-output.ts";

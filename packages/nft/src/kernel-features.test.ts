@@ -15,6 +15,7 @@ test("reports the missing feature along with nft's error", async () => {
     hasFirewallBypass: false,
     hasFastPath: true,
     answersRollCall: true,
+    hasSocketLookup: true,
   });
   expect(onUnsupported.mock.calls).toEqual([
     [expect.stringContaining("unicast heartbeats"), "Error: No such file or directory"],

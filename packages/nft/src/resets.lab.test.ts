@@ -83,6 +83,24 @@ describe.skipIf(!canBuildSegments())("a lost host's connections", () => {
     expect((await one.ask<Observation>("counters")).clients["web"]?.refusals).toBe(0);
   });
 
+  test.each([
+    [vip4, "server", 20_001],
+    [vip6, "server", 20_002],
+    [vip4, "client", 20_003],
+    [vip6, "client", 20_004],
+  ])("to %s are reset if the %s closed one from the same port to this host", async (vip, first, from) => {
+    for (const host of [two, three]) await put(host, MARK.foreign);
+    await put(one, MARK.owned);
+    await client.ask("holdFrom", vip, 80, from);
+    await client.ask("closeHeld", first);
+    await put(one, MARK.foreign);
+    await put(two, MARK.owned);
+    await client.ask("holdFrom", vip, 80, from);
+    segment.sw("ip link set two nomaster");
+    await put(one, MARK.owned, resets([]));
+    expect(await reset()).toEqual({ two: 1 });
+  });
+
   test("are not reset without the decision, in spared buckets, or without a lease", async () => {
     await connect(vip4);
     await put(one, MARK.owned);
@@ -118,6 +136,22 @@ describe.skipIf(!canBuildSegments())("a lost host's connections", () => {
     expect(await reset()).toEqual({ two: 5 });
     expect(await client.ask("heldAlive")).toBe(5);
     one.sh("nft delete table inet admin");
+  });
+
+  test("an invalid packet doesn't reset a connection that DNAT redirects", async () => {
+    for (const host of [two, three]) await put(host, MARK.foreign);
+    await put(one, MARK.owned, resets([]));
+    const redirect = `chain pre { type nat hook prerouting priority dstnat; tcp dport 8443 dnat to ${one.ipv4}:443; };`;
+    one.sh(`nft 'table ip docker { ${redirect} }'`);
+    await client.ask("hold", vip4, 8443, 5);
+    // Conntrack rejects half of these sequence numbers, and the stack would answer them with a valid reset.
+    const garble =
+      "chain out { type filter hook postrouting priority 300; tcp dport 8443 tcp sequence set numgen random mod 0xffffffff; };";
+    client.sh(`nft 'table ip garble { ${garble} }'`);
+    expect(await reset(300)).toEqual({});
+    client.sh("nft delete table ip garble");
+    expect(await client.ask("heldAlive")).toBe(5);
+    one.sh("nft delete table ip docker");
   });
 
   test("the rules answer a roll call without an agent", async () => {

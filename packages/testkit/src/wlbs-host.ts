@@ -50,6 +50,8 @@ export class SimHost {
   log: string[] = [];
   answers: { id: string; code: string; message: string }[] = [];
   installs = 0;
+  /** The pages of connections whose clients this host was asked to prompt. */
+  readonly prompted: Uint8Array[] = [];
   /** False imitates an nft that rejects the rule. */
   answersRollCall = true;
   #bootCount = 0;
@@ -305,6 +307,7 @@ export class SimHost {
     if (effect.kind === "send") this.#ports.send(effect.message);
     else if (effect.kind === "say") this.#ports.say(effect.word);
     else if (effect.kind === "rollCall") this.#ports.rollCall(effect.address);
+    else if (effect.kind === "promptClients") this.prompted.push(...effect.pages);
     else if (effect.kind === "log") this.log.push(`${clock.now().toFixed(1)} ${effect.message}`);
     else if (effect.kind === "remember") this.disk = effect.wanted;
     else if (effect.kind === "commandDone")

@@ -41,7 +41,17 @@ export interface DriverConfig {
 /** A result from the main thread that the state machine needs. */
 export type MainThreadEvent = Extract<
   UntimedEvent,
-  { kind: "health" | "countFailed" | "announce" | "reception" | "repaired" | "commandForAll" | "behind" }
+  {
+    kind:
+      | "health"
+      | "listed"
+      | "countFailed"
+      | "announce"
+      | "reception"
+      | "repaired"
+      | "commandForAll"
+      | "behind";
+  }
 >;
 
 export interface DriverStatus {
@@ -109,7 +119,7 @@ export interface DriverListener {
   onPersist(wanted: DesiredState): void;
   /** The final counter reading before the data plane is removed. */
   onFinalCounters(observation: Observation): void;
-  /** The state machine is waiting for a connection count or for probe results. */
+  /** The state machine has work for the main thread. */
   onRequest(request: WlbsRequest): void;
 }
 

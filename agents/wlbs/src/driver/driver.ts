@@ -285,7 +285,8 @@ export class WlbsDriver implements Driver {
     else if (effect.kind === "log") this.#options.log[effect.level]({}, effect.message);
     else if (effect.kind === "remember") this.#persist(effect.wanted);
     else if (effect.kind === "readSticky") void this.#readSticky();
-    else if (effect.kind === "countNow" || effect.kind === "probeNow") this.#listener.onRequest(effect);
+    else if (effect.kind === "countNow" || effect.kind === "probeNow" || effect.kind === "promptClients")
+      this.#listener.onRequest(effect);
     else {
       this.#kernel.execute(effect);
       void this.#kernel.idle().then(() => this.#scheduleSleep());

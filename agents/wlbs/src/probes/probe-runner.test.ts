@@ -103,6 +103,19 @@ test("a failure is reported after `fall` attempts, and again when its message ch
   expect(runner.verdicts()).toEqual(seen.verdicts.slice(-1));
 });
 
+test("a healthy probe is overdue from a timeout until its next result", async () => {
+  const { clock, seen, runner, service } = setUp();
+  const passed = service.outcome;
+  const timedOut = { ok: false, text: "no response within 500 ms", refused: false, isTimeout: true } as const;
+  runner.use([ruleWith({})], target);
+  for (const outcome of [passed, timedOut, passed, timedOut, timedOut]) {
+    service.outcome = outcome;
+    await clock.pass(1_000);
+  }
+  const shown = seen.verdicts.map(({ health, isOverdue }) => (isOverdue ? "overdue" : health));
+  expect(shown).toEqual(["healthy", "overdue", "healthy", "overdue", "failing"]);
+});
+
 test("a slow check never overlaps with itself", async () => {
   const { clock, service, asked, seen, runner } = setUp();
   service.takesMs = 2_500;

@@ -60,6 +60,8 @@ interface RunningProbe extends ProbeConfig, Trust {
 /** A recheck waits at most this long for an attempt. It is not immediate, because a server may still be carrying out a reload. */
 const recheckWithinMs = 1_000;
 
+const reportedKeys = ["health", "text", "unasked", "isOverdue"] as const;
+
 export class ProbeRunner {
   readonly #options: ProbeRunnerOptions;
   /** By rule. */
@@ -245,7 +247,7 @@ export class ProbeRunner {
     } = running;
     running.state = nextProbeState(before, probe, outcome);
     const { health, text, unasked } = running.state;
-    if (health === before.health && text === before.text && unasked === before.unasked) return;
+    if (reportedKeys.every((key) => running.state[key] === before[key])) return;
     if (health === "healthy") Object.assign(running, { isOnTrial: false, passed: [keyOf(running)] });
     const fields = { rule, probe: checkName(probe.check) };
     if (unasked !== null && before.unasked === null)

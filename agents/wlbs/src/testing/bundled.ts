@@ -1,4 +1,5 @@
 /** Bundles test agents to save CPU time: the tests start dozens, and each would load hundreds of modules twice. */
+import { cpSync } from "node:fs";
 import { basename, join } from "node:path";
 import { buildSync } from "esbuild";
 
@@ -16,5 +17,6 @@ export function bundled(program: string, thread: string, directory: string): str
     },
     logLevel: "error",
   });
+  cpSync(new URL("../../../mscs/ocf/.tickle", import.meta.url), join(directory, "ocf/.tickle"));
   return join(directory, `${basename(program, ".ts")}.mjs`);
 }

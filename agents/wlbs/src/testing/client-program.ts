@@ -25,6 +25,8 @@ interface Probe {
 }
 
 const held = new Map<string, Held[]>();
+/** Sets whose name was used again. They stay open, so that a wrong reset of an old connection shows. */
+const replaced: Held[] = [];
 let probes: Probe[] = [];
 let probing: Promise<void>[] = [];
 let isProbing = false;
@@ -64,6 +66,7 @@ async function hold(name: string, port: number, count: number): Promise<unknown>
     return { address, port: socket.localPort ?? 0, host: host ?? "nobody", socket };
   });
   const opened = await Promise.all(opening);
+  replaced.push(...(held.get(name) ?? []));
   held.set(name, opened);
   return { connections: opened.map(({ address, port: local, host }) => ({ address, port: local, host })) };
 }
@@ -79,6 +82,12 @@ async function check(name: string): Promise<unknown> {
   };
 }
 
+async function close(connections: readonly Held[]): Promise<void> {
+  const closeOne = ({ socket }: Held): Promise<void> =>
+    new Promise((resolve) => void socket.once("close", () => resolve()).end());
+  await Promise.all(connections.filter(({ socket }) => !socket.closed).map(closeOne));
+}
+
 async function drop(name: string, host: string | null): Promise<unknown> {
   const all = held.get(name) ?? [];
   const going = all.filter((one) => host === null || one.host === host);
@@ -86,9 +95,7 @@ async function drop(name: string, host: string | null): Promise<unknown> {
     name,
     all.filter((one) => !going.includes(one)),
   );
-  const close = ({ socket }: Held): Promise<void> =>
-    new Promise((resolve) => void socket.once("close", () => resolve()).end());
-  await Promise.all(going.filter(({ socket }) => !socket.closed).map(close));
+  await close(going);
   return { dropped: going.length };
 }
 
@@ -170,6 +177,12 @@ async function answer(question: Record<string, unknown>): Promise<unknown> {
   const { verb, name, port, host } = question as { verb: string; name: string; port: number; host?: string };
   if (verb === "hold") return hold(name, port, Number(question["count"]));
   if (verb === "check") return check(name);
+  if (verb === "broken")
+    return { hosts: held.get(name)?.flatMap((one) => (one.socket.errored ? [one.host] : [])) };
+  if (verb === "drop-all") {
+    await close([...replaced, ...[...held.values()].flat()].filter((one) => one.host === host));
+    return {};
+  }
   if (verb === "drop") return drop(name, host ?? null);
   if (verb === "drop-silently") return dropSilently(name, host ?? "");
   if (verb === "datagrams") return datagrams(port, Number(question["bytes"] ?? 10));

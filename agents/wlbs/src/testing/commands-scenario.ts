@@ -9,6 +9,7 @@ import {
   hasReconverged,
   hold,
   hosts,
+  isFullyConverged,
   observeWhileStable,
   policy,
   result,
@@ -25,7 +26,6 @@ import { isConverged, ownedBy, statusOf } from "./reports.ts";
 import { count } from "./tally.ts";
 
 const check = (name: string): Promise<Record<string, unknown>> => client.ask({ verb: "check", name });
-const isFullyConverged = (): boolean => isConverged(hosts, 3);
 /** Checks the state of rule web on host 2, and whether it has buckets there. */
 const isWeb = (state: RuleState, hasBuckets: boolean): boolean => {
   const rule = ruleOf(second, "web");

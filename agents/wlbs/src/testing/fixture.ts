@@ -4,7 +4,7 @@
  */
 
 import { fileURLToPath } from "node:url";
-import { bucketOf, type PortRule, parseTable, type WlbsStatus } from "@bulkhead/core/wlbs";
+import { bucketOf, type PortRule, parseTable, type RuleView, type WlbsStatus } from "@bulkhead/core/wlbs";
 import { sampleRule } from "@bulkhead/core/wlbs/testing/sample";
 import { bundled } from "./bundled.ts";
 import {
@@ -97,6 +97,13 @@ export function startAgent(host: Host): void {
   host.agent = start(host.namespace, argv, (event) => recordReport(host, event));
 }
 
+/** A host that starts may join before its probe has a result. It then gets its share in a second convergence. */
+export function isFullyConverged(): boolean {
+  const hasShare = ({ state, health, ownedCount }: RuleView): boolean =>
+    ownedCount > 0 || state !== "enabled" || health === "failing";
+  return isConverged(hosts) && hosts.every((host) => statusOf(host)?.rules.every(hasShare));
+}
+
 /**
  * Makes an observation that is valid only while no buckets move. On an overloaded machine a host may drop out briefly
  * and trigger a redistribution, in which case the observation is repeated.
@@ -106,12 +113,12 @@ export async function observeWhileStable<Facts>(
   observe: () => Promise<Facts>,
 ): Promise<Facts> {
   const epochs = (): string => among.map((host) => statusOf(host)?.epoch).join();
-  const isFullyConverged = (): boolean => isConverged(among, among.length);
+  const isSteady = (): boolean => isConverged(among, among.length);
   for (let left = 5; ; left -= 1) {
-    await until("a steady cluster", isFullyConverged);
+    await until("a steady cluster", isSteady);
     const before = epochs();
     const facts = await observe();
-    await until("a steady cluster", isFullyConverged);
+    await until("a steady cluster", isSteady);
     if (epochs() === before) return facts;
     if (left === 0) throw new Error("the cluster did not settle");
   }

@@ -19,7 +19,6 @@ export { checkPorts } from "./check-ports.ts";
 export * from "./client-evidence.ts";
 export * from "./commands.ts";
 export * from "./data-plane-backend.ts";
-export * from "./drain-reloads.ts";
 export * from "./fields.ts";
 export { bucketOf, type Client, connectionKey, KEY_COUNT, keyAffinity } from "./hash/bucket.ts";
 export { type Hook, hookFields, hookText } from "./hook-fields.ts";
@@ -38,7 +37,12 @@ export * from "./on-demand.ts";
 export { forwardsFrames, forwardsLocal, isProbed } from "./policy.ts";
 export * from "./probe/rule-probes.ts";
 export * from "./query/codes.ts";
-export { type ConnectionClassifier, classifierOf, classifyConnections } from "./query/connections.ts";
+export {
+  type ConnectionClassifier,
+  classifierOf,
+  classifyConnections,
+  ownsConnection,
+} from "./query/connections.ts";
 export { diagnosis } from "./query/diagnosis.ts";
 export {
   type FilterContext,
@@ -57,6 +61,7 @@ export { renderQuery } from "./query/text.ts";
 export * from "./rule-fields.ts";
 export * from "./rule-ports.ts";
 export * from "./rule-traffic.ts";
+export * from "./shorten-drains.ts";
 export type {
   DesiredState,
   ReceivedMessage,
@@ -73,6 +78,8 @@ export { LISTED_MAX } from "./state/holdings.ts";
 export { initialState } from "./state/initial-state.ts";
 export type {
   Ack,
+  ConnectionList,
+  ConnectionPage,
   Drains,
   Electorate,
   EpochStep,
@@ -88,7 +95,7 @@ export type {
   TablePart,
   WlbsMessage,
 } from "./state/messages.ts";
-export { PAGE_CLIENTS, PAGE_KEYS, PAGE_RECORDS } from "./state/messages.ts";
+export { CONNECTION_PAGES_MAX, PAGE_CLIENTS, PAGE_KEYS, PAGE_RECORDS } from "./state/messages.ts";
 export { memberKey, type WlbsState } from "./state/state.ts";
 export { timingOf } from "./state/timing.ts";
 export type { WorkerReport } from "./state/workers.ts";

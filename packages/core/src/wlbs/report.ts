@@ -59,6 +59,8 @@ const rule = z.object({
   holdMs: count.exactOptional(),
   /** The failing probe replaced a check that passed, and has never passed itself, so the fault may be in the probe. */
   isProbeOnTrial: z.boolean().exactOptional(),
+  /** The latest attempt of a healthy probe has timed out. The host keeps its clients until `fall` attempts have failed. */
+  isProbeOverdue: z.boolean().exactOptional(),
   /**
    * For a rule without a probe on its own ports, or with one on trial: whether a socket listens on one of its ports. `stalled`: one does, but its
    * server accepts no connections. `forwarded`: none does, but the host may pass the port on with DNAT. `pending`: not checked since

@@ -81,6 +81,8 @@ export function answerLines(context: RenderContext): string[] {
     );
   inet.chain("answers", [
     `tcp dport ${checkRange} return`,
+    // The packets that prompt a lost host's clients accept nothing.
+    "tcp flags & syn != 0 tcp sequence 0 return",
     ...matches("tcp").flatMap(({ rule, vip, match }) => [
       `${match} tcp flags & syn != 0 ${countedIn(context, "accepts", { rule, vip })} return`,
       `${match} ${inet.counter(clientCounter("refusals", rule))} return`,

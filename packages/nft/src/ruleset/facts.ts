@@ -17,6 +17,8 @@ export interface HostFacts {
   hasFastPath: boolean;
   /** nft and the kernel can return a roll call. */
   answersRollCall: boolean;
+  /** nft and the kernel can find a packet's socket, and send a reset before routing. */
+  hasSocketLookup: boolean;
   /** The parameters for lease renewal by packet; null if disabled. */
   renewal: RenewalEndpoint | null;
   /** For unicast mode on a Linux bridge: the index of its single uplink port; null if unknown. */

@@ -29,6 +29,7 @@ export const plainFacts: HostFacts = {
   hasFirewallBypass: true,
   hasFastPath: true,
   answersRollCall: true,
+  hasSocketLookup: true,
   renewal: { port: 40_000, secret: "0123456789abcdef" },
 };
 

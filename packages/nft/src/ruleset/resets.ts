@@ -47,14 +47,32 @@ function returnUnless({ inet }: RenderContext, name: string, isOn: boolean): str
   return `meta mark & 0 != @${name} return`;
 }
 
+/**
+ * A socket in TIME_WAIT, from an earlier connection with the same ports, would answer with an ACK instead of a reset. `wildcard` has no
+ * value for such a socket, and `transparent` has one for every socket.
+ */
+export const timeWaitLines = ["socket wildcard <= 1 return", "socket transparent <= 1 reject with tcp reset"];
+
+/** Returns the name of a chain that lets the packet cause a reset. */
+function resetChain(context: RenderContext, { isIpv6 }: Target): string {
+  const { inet, facts } = context;
+  const name = `reset${isIpv6 ? 6 : 4}`;
+  if (inet.has(name)) return name;
+  if (facts.hasSocketLookup && !inet.has("time_wait")) inet.chain("time_wait", timeWaitLines);
+  inet.chain(name, [
+    connectionSet(context, "lost", { isIpv6, direction: "request" }).add,
+    ...(facts.hasSocketLookup ? ["ct state invalid jump time_wait"] : []),
+    "accept",
+  ]);
+  return name;
+}
+
 /** Returns the name of a chain that accepts a stray in an owned bucket if no other host has its connection, and otherwise returns. */
 export function lostChain(context: RenderContext, vip: Target): string {
   const { inet, plane } = context;
   const elements = (plane.resets?.sparedKeys ?? []).map(String);
   inet.set({ kind: "set", name: "spared_keys", spec: `{ typeof symhash mod ${KEY_COUNT}; }`, elements });
-  const pass = `reset${vip.isIpv6 ? 6 : 4}`;
-  if (!inet.has(pass))
-    inet.chain(pass, [connectionSet(context, "lost", { ...vip, direction: "request" }).add, "accept"]);
+  const pass = resetChain(context, vip);
   const isUnlisted = (rule: PlaneRule | null): string =>
     `${hashText(hashInput(keyAffinity(rule), vip.isIpv6), plane.hashSeed, KEY_COUNT)} != @spared_keys`;
   const ruleLines = rulesOn(vip, "tcp").flatMap((rule) => {

@@ -26,12 +26,17 @@ export const dnatCounter = "redirected";
 /** Local ports whose replies bypass conntrack, which then misjudges the client's packets. */
 const untrackedPorts = "untracked_ports";
 
+/** Local ports that DNAT has redirected. */
+const redirectedPorts = "redirected_ports";
+const portSetSpec = "{ type inet_service; size 65536; flags dynamic; }";
+
 /** A reset without ACK answers a segment that matches no socket. Refusals and aborts carry ACK. */
 const isStrayReset = "tcp flags & (rst|ack) == rst";
 
 export function renderRouting(context: RenderContext): void {
   const { inet, plane } = context;
   const targets = targetsOf(plane);
+  inet.set({ kind: "set", name: redirectedPorts, spec: portSetSpec, elements: null });
   for (const vip of targets) {
     const chain = `t${vip.index}`;
     inet.chain(`stray_t${vip.index}`, strayLines(context, vip, "sa"));
@@ -42,13 +47,15 @@ export function renderRouting(context: RenderContext): void {
     const isTracked = `tcp dport != @${untrackedPorts} ${isOther}`;
     inet.chain(`unsure_t${vip.index}`, [
       `${unknown.has} ${toLost}`,
-      // Not an invalid packet: DNAT skips it, so the stack would reset a container's live connection.
       `ct state new ${isTracked} ${toLost}`,
+      // Conntrack may remember an earlier connection with the same ports. DNAT skips an invalid packet, so the stack would reset a
+      // container's live connection.
+      `ct state invalid tcp dport != @${redirectedPorts} ${isTracked} ${toLost}`,
       `ct state new,invalid ${isTracked} goto stray_t${vip.index}`,
     ]);
     inet.chain(chain, [
       `${isNoSyn} ct state new,invalid,untracked jump unsure_t${vip.index}`,
-      `ct status dnat meta l4proto tcp ${inet.counter(dnatCounter)}`,
+      `ct status dnat meta l4proto tcp ${inet.counter(dnatCounter)} add @${redirectedPorts} { tcp dport }`,
       `meta mark & ${drainingMark} != 0 meta mark set meta mark & ${otherMarks}`,
       ...arrivalLines(context, vip),
     ]);
@@ -67,8 +74,7 @@ export function renderRouting(context: RenderContext): void {
 
 function renderReplies(context: RenderContext): void {
   const { inet, plane } = context;
-  const spec = "{ type inet_service; size 65536; flags dynamic; }";
-  inet.set({ kind: "set", name: untrackedPorts, spec, elements: null });
+  inet.set({ kind: "set", name: untrackedPorts, spec: portSetSpec, elements: null });
   const drop = `${inet.counter("stray")} drop`;
   const families = new Set(targetsOf(plane).map(({ isIpv6 }) => isIpv6));
   inet.chain("stray_reset", [

@@ -66,13 +66,9 @@ test("a map entry whose target changes is deleted by its key", () => {
 /** The kernel's ruleset after these scripts, with chains and sets sorted. */
 function kernelAfter(scripts: readonly string[]): string {
   const commands = scripts.map((script) => `nft -f - <<'END' || exit 1\n${script}\nEND`);
-  const run = spawnSync(
-    "unshare",
-    [networkFlags, "sh", "-c", `${commands.join("\n")}\nnft -s list ruleset`],
-    {
-      encoding: "utf8",
-    },
-  );
+  // Too long for an argument.
+  const input = `${commands.join("\n")}\nnft -s list ruleset`;
+  const run = spawnSync("unshare", [networkFlags, "sh"], { input, encoding: "utf8" });
   // nft prints harmless warnings for rules read without their sets, so rely on the exit status.
   if (run.status !== 0) throw new Error(run.stderr);
   return run.stdout

@@ -1,5 +1,6 @@
 /** A test client: connects, holds connections open, sends datagrams, and reports which host answered. */
 import dgram from "node:dgram";
+import { once } from "node:events";
 import net from "node:net";
 import { serveCommands } from "./commands.ts";
 
@@ -20,9 +21,9 @@ function tally(names: readonly string[]): Record<string, number> {
   return counts;
 }
 
-function dial(address: string, port: number, limitMs: number): Promise<Held | string> {
+function dial(options: net.TcpNetConnectOpts, limitMs: number): Promise<Held | string> {
   return new Promise((resolve) => {
-    const socket = net.connect(port, address);
+    const socket = net.connect(options);
     const limit = setTimeout(() => (socket.destroy(), resolve("no answer")), limitMs);
     const end = (result: Held | string): void => {
       clearTimeout(limit);
@@ -70,13 +71,17 @@ serveCommands({
     port: number,
     { count, limitMs = 2_000 }: { count: number; limitMs?: number },
   ) => {
-    const results = await Promise.all(Array.from({ length: count }, () => dial(address, port, limitMs)));
+    const results = await Promise.all(
+      Array.from({ length: count }, () => dial({ host: address, port }, limitMs)),
+    );
     for (const result of results) if (typeof result !== "string") result.socket.resetAndDestroy();
     return tally(results.map((result) => (typeof result === "string" ? result : result.owner)));
   },
   /** Returns the answering host and the source port of each connection. */
   dialEach: async (address: string, port: number, count: number) => {
-    const results = await Promise.all(Array.from({ length: count }, () => dial(address, port, 2_000)));
+    const results = await Promise.all(
+      Array.from({ length: count }, () => dial({ host: address, port }, 2_000)),
+    );
     return results.map((result) => {
       if (typeof result === "string") return { owner: result, port: 0 };
       const from = result.socket.localPort;
@@ -85,14 +90,30 @@ serveCommands({
     });
   },
   hold: async (address: string, port: number, count: number) => {
-    const results = await Promise.all(Array.from({ length: count }, () => dial(address, port, 3_000)));
+    const results = await Promise.all(
+      Array.from({ length: count }, () => dial({ host: address, port }, 3_000)),
+    );
     held.push(...results.filter((result) => typeof result !== "string"));
     return tally(held.map(({ owner }) => owner));
+  },
+  holdFrom: async (address: string, port: number, localPort: number) => {
+    const result = await dial({ host: address, port, localPort }, 3_000);
+    if (typeof result === "string") throw new Error(result);
+    held.push(result);
+  },
+  /** The side that closes first keeps a socket in TIME_WAIT. */
+  closeHeld: async (first: "server" | "client") => {
+    const close = ({ socket }: Held): Promise<unknown> => {
+      if (first === "server") socket.write("close");
+      else socket.end();
+      return once(socket.resume(), "close");
+    };
+    await Promise.all(held.splice(0).map(close));
   },
   sendOnHeld: () => void pending.push(...held.map((one) => isAlive(one, pendingLimitMs))),
   beginHolding: (addresses: string[], port: number, count: number) => {
     const open = async (address: string): Promise<void> => {
-      const result = await dial(address, port, pendingLimitMs);
+      const result = await dial({ host: address, port }, pendingLimitMs);
       if (typeof result !== "string") held.push(result);
     };
     for (let round = 0; round < count; round += 1) pending.push(...addresses.map(open));

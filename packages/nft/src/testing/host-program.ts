@@ -50,7 +50,8 @@ function planeOf(text: DataPlane): DataPlane {
 for (const port of [80, 443]) {
   net
     .createServer((socket) => {
-      socket.on("error", () => undefined).on("data", () => socket.write(`${name}\n`));
+      socket.on("error", () => undefined);
+      socket.on("data", (data) => (data.toString() === "close" ? socket.end() : socket.write(`${name}\n`)));
       socket.write(`${name}\n`);
     })
     .listen(port, "::");

@@ -45,7 +45,7 @@ export function readDrains(bytes: Uint8Array, sender: Sender): Drains | null {
   return valid ? { kind: "drains", ...sender, ...head, slots, bitmap } : null;
 }
 
-function writeAddress(out: Writer, address: string): void {
+export function writeAddress(out: Writer, address: string): void {
   const v4 = parseIpv4(address);
   if (v4) {
     out.u8(IPV4).raw(Uint8Array.from(v4));
@@ -56,7 +56,7 @@ function writeAddress(out: Writer, address: string): void {
 }
 
 /** Returns null if the bytes are not a valid address. */
-function readAddress(input: Reader): string | null {
+export function readAddress(input: Reader): string | null {
   const family = input.u8();
   if (family === IPV4) return [input.u8(), input.u8(), input.u8(), input.u8()].join(".");
   if (family !== IPV6) return null;

@@ -2,6 +2,7 @@
 import { createHmac } from "node:crypto";
 import { readFileSync } from "node:fs";
 import {
+  type ConnectionList,
   type Drains,
   type Exceptions,
   type Heartbeat,
@@ -112,6 +113,12 @@ const records: Records = {
     value: 2 ** 48 - 1 - i,
   })),
 };
+const connections: ConnectionList = {
+  kind: "connection-list",
+  ...envelope,
+  page: 2047,
+  bytes: new Uint8Array(508).fill(7),
+};
 const part: TablePart = {
   kind: "table",
   ...envelope,
@@ -132,6 +139,7 @@ test.each<[string, WlbsMessage]>([
   ["a page of drains", drains],
   ["the end of a drain", noDrains],
   ["a page of records", records],
+  ["a page of connections", connections],
   ["a page of exceptions", exceptions],
 ])("%s round-trips and fits in a frame", (_, message) => {
   const bytes = codec(KEY).encode(message, NOW);
@@ -153,6 +161,7 @@ test("a version 1 heartbeat is rejected as the wrong version", () => {
 test.each<[string, WlbsMessage]>([
   ["a layout that refers to a missing table", { ...layout, uniform: [null] }],
   ["a page of records beyond the last", { ...records, page: 2 }],
+  ["a page of connections beyond the limit", { ...connections, page: 2048 }],
   ["a page beyond the last", { ...drains, page: 3 }],
   ["more pages of drains than there are slots", { ...drains, pages: 33 }],
   ["exceptions for an out-of-range slot", { ...exceptions, slot: 32 }],

@@ -16,9 +16,9 @@ import {
   writeHoldings,
 } from "./announce-body.ts";
 import { Reader, Writer } from "./bytes.ts";
+import { extensionAsDrains, extensionOrDrains } from "./extension-pages.ts";
 import { writeHeartbeat } from "./heartbeat-body.ts";
 import { HeartbeatCache } from "./heartbeat-cache.ts";
-import { recordsAsDrains, recordsOrDrains } from "./records-body.ts";
 import { ReplayGuard } from "./replay.ts";
 import { SenderClocks } from "./sender-clocks.ts";
 import { readLayout, readTable, writeLayout, writeTable } from "./table-body.ts";
@@ -32,8 +32,9 @@ const TYPE = {
   table: 2,
   layout: 3,
   drains: 4,
-  /** See `records-body.ts`. */
+  /** See `extension-pages.ts` for these two. */
   records: 4,
+  "connection-list": 4,
   exceptions: 5,
   holdings: 6,
   challenge: 7,
@@ -150,7 +151,8 @@ function writeBody(message: WlbsMessage): Uint8Array {
     case "drains":
       return writeDrains(message);
     case "records":
-      return writeDrains(recordsAsDrains(message));
+    case "connection-list":
+      return writeDrains(extensionAsDrains(message));
     case "exceptions":
       return writeExceptions(message);
     case "holdings":
@@ -281,7 +283,7 @@ export class HeartbeatCodec {
     if (header.type === TYPE.layout) return readLayout(body, sender);
     if (header.type === TYPE.drains) {
       const drains = readDrains(body, sender);
-      return drains && recordsOrDrains(drains);
+      return drains && extensionOrDrains(drains);
     }
     if (header.type === TYPE.holdings) return readHoldings(body, sender);
     return header.type === TYPE.exceptions ? readExceptions(body, sender) : null;

@@ -6,3 +6,9 @@ export {
   type HeartbeatRejection,
   type HeartbeatVerdict,
 } from "./codec.ts";
+export {
+  CONNECTION_PAGE_BYTES,
+  connectionBytes,
+  readConnections,
+  writeConnections,
+} from "./connection-pages.ts";

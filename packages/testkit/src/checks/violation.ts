@@ -22,7 +22,7 @@ export type CheckName =
   | "resets"
   /** (h) Epochs and history agree. */
   | "history"
-  /** Commands return the codes documented in docs/guides/run-a-cluster.md. */
+  /** Commands return the codes documented in docs/reference/wlbs.md. */
   | "codes"
   /** Extended affinity: a client stays with its host. */
   | "sticky"

@@ -1,8 +1,9 @@
 /**
  * Benchmark helper: a client that holds many TCP connections to a virtual IP. `open` opens them, and `check` counts
  * those that still work and still reach their original host. `forget` closes those to one host. `retry` sends a
- * request on each connection to one host, and repeats it once on a new connection.
+ * request on each connection to one host, and repeats it once on a new connection. `wait` sends nothing, and waits for their resets.
  */
+import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { setTimeout as delay } from "node:timers/promises";
@@ -16,7 +17,7 @@ const timeoutMs = 20_000;
 const atOnce = 100;
 
 interface HolderRequest {
-  verb: "open" | "check" | "forget" | "retry";
+  verb: "open" | "check" | "forget" | "retry" | "wait";
   count?: number;
   host?: string;
 }
@@ -95,9 +96,23 @@ async function retry(name: string): Promise<unknown> {
   return { respondedAt, open: held.length };
 }
 
+/** Returns when each connection was closed, or null. */
+async function wait(name: string): Promise<unknown> {
+  const signal = AbortSignal.timeout(timeoutMs);
+  const closedAt = ({ socket }: Held): Promise<number | null> =>
+    once(socket, "error", { signal }).then(
+      () => Number(process.hrtime.bigint()) / 1e6,
+      () => null,
+    );
+  const respondedAt = await Promise.all(held.filter(({ host }) => host === name).map(closedAt));
+  forget(name);
+  return { respondedAt, open: held.length };
+}
+
 async function answer({ verb, count = 0, host = "" }: HolderRequest): Promise<unknown> {
   if (verb === "forget") return forget(host);
   if (verb === "retry") return retry(host);
+  if (verb === "wait") return wait(host);
   return verb === "open" ? open(count) : check();
 }
 

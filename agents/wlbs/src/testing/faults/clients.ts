@@ -76,8 +76,19 @@ export async function check(name: string): Promise<CheckResult> {
   return { alive: a.alive + b.alive, same: a.same + b.same, of: a.of + b.of };
 }
 
+/** Counts each host's held connections that have been reset. Sends nothing. */
+export async function broken(name: string): Promise<Record<string, number>> {
+  const answers = await Promise.all(both.map((client) => client.ask({ verb: "broken", name })));
+  return count(answers.flatMap(({ hosts }) => hosts as string[]));
+}
+
 export async function drop(name: string, host?: string): Promise<void> {
   await Promise.all(both.map((client) => client.ask({ verb: "drop", name, host })));
+}
+
+/** Closes every connection to a host that will become unreachable. The other hosts take it for dead, and reset its lasting ones. */
+export async function dropAllTo({ name }: Host): Promise<void> {
+  await Promise.all(both.map((client) => client.ask({ verb: "drop-all", host: name })));
 }
 
 /** Opens and closes new connections, and counts how many each host accepted. */

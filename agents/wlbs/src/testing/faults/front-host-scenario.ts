@@ -1,9 +1,10 @@
 /** Direct mode with unicast heartbeats: what clients see while the forwarding host leaves, fails and returns. */
+import { setTimeout as delay } from "node:timers/promises";
 import type { WlbsPolicy } from "@bulkhead/core/wlbs";
-import { inside, monotonicNowMs, sh, until } from "../namespaces.ts";
+import { inside, monotonicNowMs, sh, timed, until } from "../namespaces.ts";
 import { statusOf } from "../reports.ts";
 import { vip } from "../scenario-policy.ts";
-import { answers, beginTraffic, check, drop, endTraffic, hold, takenOver } from "./clients.ts";
+import { answers, beginTraffic, broken, check, drop, endTraffic, hold, takenOver } from "./clients.ts";
 import {
   clientNamespace,
   first,
@@ -19,7 +20,11 @@ import {
 } from "./fixture.ts";
 import { macOf } from "./network.ts";
 
-const wlbs: WlbsPolicy = { ...policy, heartbeatTransport: "unicast" };
+const wlbs: WlbsPolicy = {
+  ...policy,
+  heartbeatTransport: "unicast",
+  rules: policy.rules.map((rule) => (rule.name === "shop" ? { ...rule, drainIdleS: 10 } : rule)),
+};
 const others = hosts.slice(1);
 const othersServe = (): Promise<number> => takenOver(others, monotonicNowMs());
 const allServe = (): Promise<unknown> => until("all hosts to serve", isBalanced);
@@ -96,4 +101,40 @@ await section("loss", async () => {
   return check("held");
 });
 await section("answers", async () => answers());
+await section("idle streams", async () => {
+  sh(`ip link set ${first.name} up`);
+  await startAgent(first, { wlbs });
+  await allServe();
+  await drop("held");
+  const quiet = (await hold("quiet", 8080, 32)).filter(({ host }) => host === first.name).length;
+  await hold("held", 8080, 32);
+  await hold("unlimited", 80, 32);
+  const busy = await underTraffic(async () => {
+    await command("drainstop");
+    await until("the resets", async () => (await broken("quiet"))[first.name] === quiet);
+  });
+  const [rest, unlimited] = [await check("quiet"), await check("unlimited")];
+  for (const name of ["quiet", "held", "unlimited"]) await drop(name);
+  await hasStopped();
+  await command("start");
+  return {
+    hasQuiet: quiet > 0,
+    busy,
+    othersBroken: rest.of - quiet - rest.same + unlimited.of - unlimited.same,
+  };
+});
+await section("idle clients", async () => {
+  await allServe();
+  const held = await hold("idle", 80, 120);
+  const lost = held.filter(({ host }) => host === first.name).length;
+  await until("the count", () => statusOf(first)?.openConnections === lost);
+  // Only connections of this age are promised.
+  await delay(5_000);
+  sh(`ip link set ${first.name} down`);
+  await killAgent(first);
+  await othersServe();
+  const resetMs = await timed("the resets", async () => (await broken("idle"))[first.name] === lost);
+  const { same, of } = await check("idle");
+  return { hasLost: lost > 0, resetMs, othersBroken: of - lost - same };
+});
 printResultsAndExit();

@@ -3,7 +3,17 @@
 import { inside, monotonicNowMs, sh, timed, until } from "../namespaces.ts";
 import { statusOf } from "../reports.ts";
 import { vip } from "../scenario-policy.ts";
-import { acceptCounts, answers, beginProbing, check, endProbing, hold, takenOver } from "./clients.ts";
+import {
+  acceptCounts,
+  answers,
+  beginProbing,
+  check,
+  drop,
+  dropAllTo,
+  endProbing,
+  hold,
+  takenOver,
+} from "./clients.ts";
 import {
   currentProblems,
   first,
@@ -32,10 +42,13 @@ interface Fault {
   relieve(): void | Promise<void>;
   /** The kind of problem that the host must report. */
   finding: string;
+  /** The host's kernel keeps answering the other hosts. */
+  staysReachable?: true;
 }
 
 /** Injects a fault while connections are open, waits for its report and the takeover, then clears it and waits for recovery. */
-async function injectFault({ strike, relieve, finding: kind }: Fault): Promise<unknown> {
+async function injectFault({ strike, relieve, finding: kind, staysReachable }: Fault): Promise<unknown> {
+  if (!staysReachable) await dropAllTo(second);
   const held = await hold("held", 80, 60);
   const onHost2 = held.filter(({ host }) => host === "host-2").length;
   const since = monotonicNowMs();
@@ -105,6 +118,7 @@ await section("nft fails", () =>
     strike: () => replaceNft('echo "Error: Could not process rule: Operation not permitted" >&2; exit 1'),
     relieve: restoreNft,
     finding: "kernel-refuses",
+    staysReachable: true,
   }),
 );
 
@@ -113,6 +127,7 @@ await section("nft hangs", () =>
     strike: () => replaceNft("exec sleep 600"),
     relieve: restoreNft,
     finding: "kernel-refuses",
+    staysReachable: true,
   }),
 );
 
@@ -263,6 +278,7 @@ const vipInterfaces = (): string[] =>
 
 /** The dedicated IP moves to the interface `name`. */
 async function follow(name: string, move: () => unknown): Promise<unknown> {
+  await dropAllTo(second);
   const held = await hold("held", 80, 60);
   await move();
   await until(`the virtual IPs to be on ${name}`, () => vipInterfaces().join() === `${name},${name}`);
@@ -291,6 +307,7 @@ await section("DNAT on a bridge", async () => {
   const onHost2 = held.filter(({ host }) => host === "host-2").length;
   await until("the connections to be counted", () => (statusOf(second)?.openConnections ?? 0) >= onHost2);
   const seen = { held: await check("held"), after: await acceptCounts() };
+  await drop("held");
   here("nft delete table inet box");
   return seen;
 });

@@ -7,7 +7,7 @@ import type { WlbsPolicy, WlbsStatus } from "@bulkhead/core/wlbs";
 import { inside, monotonicNowMs, sh, timed, until } from "../namespaces.ts";
 import { isConverged, statusOf } from "../reports.ts";
 import { vip } from "../scenario-policy.ts";
-import { acceptCounts, answers, check, hold } from "./clients.ts";
+import { acceptCounts, answers, check, dropAllTo, hold } from "./clients.ts";
 import {
   addHost,
   currentProblems,
@@ -113,6 +113,7 @@ await section("duplicate vip", async () => {
 });
 
 await section("split", async () => {
+  await dropAllTo(third);
   const held = await hold("held", 80, 60);
   sh("ip link add br1 type bridge mcast_snooping 0; ip link set br1 up; ip link set host-3 master br1");
   const apart = (): boolean => isConverged([first, second], 2) && isConverged([third], 1);

@@ -10,8 +10,8 @@ const MINUTE_MS = 60_000;
 
 /** Records a probe result. The first result, and every change to or from failing, triggers a new epoch. */
 export function recordHealth(draft: Draft, event: WlbsEvent & { kind: "health" }): void {
-  const { rule, health, text, unasked = null, isOnTrial = false, failure } = event;
-  useResult(draft, rule, { health, text, unasked, isOnTrial, failure });
+  const { rule, health, text, unasked = null, isOnTrial = false, isOverdue, failure } = event;
+  useResult(draft, rule, { health, text, unasked, isOnTrial, isOverdue, failure });
 }
 
 export function endHolds(draft: Draft): void {

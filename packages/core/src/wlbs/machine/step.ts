@@ -29,6 +29,12 @@ import {
   receiveDrains,
   receiveExceptions,
 } from "../plane/announce.ts";
+import {
+  promptLostClients,
+  receiveConnectionList,
+  recordOwnPages,
+  sendConnectionList,
+} from "../plane/connection-lists.ts";
 import { countConnections } from "../plane/drain.ts";
 import { callRoll, receiveHoldings, recordPresent } from "../plane/holders.ts";
 import { announceHoldings } from "../plane/holdings.ts";
@@ -140,6 +146,8 @@ function handleEvent(draft: Draft, event: WlbsEvent): void {
       return installed(draft, event.generation, event.error);
     case "connections":
       return countConnections(draft, event);
+    case "listed":
+      return recordOwnPages(draft, event.pages);
     case "countFailed":
       draft.s.clients.open = null;
       return;
@@ -215,6 +223,7 @@ function handleMessage(draft: Draft, { message, heardAt }: ReceivedMessage): voi
   if (message.kind === "exceptions") return receiveExceptions(draft, message);
   if (message.kind === "holdings") return receiveHoldings(draft, message);
   if (message.kind === "records") return receiveRecords(draft, message);
+  if (message.kind === "connection-list") return receiveConnectionList(draft, message);
   collectPiece(draft, message);
   draft.needsReevaluation = true;
 }
@@ -261,6 +270,7 @@ function reevaluate(draft: Draft): void {
   updateForeignClients(draft, false);
   refreshResets(draft);
   refresh(draft);
+  promptLostClients(draft);
   if (isTakingPart(s) && !isListening(s, draft.now)) announceHoldings(draft);
   requestProbes(draft);
   requestSessionCount(draft);
@@ -315,6 +325,8 @@ function sendHeartbeatIfDue(draft: Draft): void {
   const due = (draft.urgent || now >= s.beats.nextBeatAt) && !isListening(s, now);
   renewLease(draft, due);
   if (!due) return;
+  // Before the heartbeat, because a peer that asks for a copy gets the last datagram.
+  sendConnectionList(draft);
   s.beats.nextBeatAt = now + timing(s).periodMs;
   emitHeartbeat(draft);
   sendRecords(draft);

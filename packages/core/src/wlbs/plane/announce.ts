@@ -9,6 +9,7 @@ import { hasExceptions } from "../policy.ts";
 import type { Announced, DrainsPage, ExceptionsPage } from "../state/clients.ts";
 import { isSettled } from "../state/kernel.ts";
 import {
+  type ConnectionList,
   type Drains,
   type Envelope,
   type Exceptions,
@@ -134,7 +135,7 @@ export function announce(draft: Draft, atOnce: boolean): void {
 export function sendPages(
   { s, effects }: Draft,
   cluster: string,
-  pages: readonly (Unsent<Drains> | Unsent<Exceptions> | Unsent<Holdings>)[],
+  pages: readonly (Unsent<Drains> | Unsent<Exceptions> | Unsent<Holdings> | Unsent<ConnectionList>)[],
 ): void {
   for (const content of pages) {
     s.beats.seq += 1;

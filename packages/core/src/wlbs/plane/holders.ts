@@ -125,17 +125,18 @@ function confirmPresent({ s, now }: Draft, address: string, learned: Partial<Hol
     change(s, node, { ...holder, ...learned, answeredAt: now, callsLeft: policy.heartbeat.tolerance + 1 });
 }
 
-/** The machines that may still have connections. */
-export function presentHolders(s: WlbsState, now: number): Holder[] {
+/** The machines that may still have connections, by node name. */
+export function presentHolders(s: WlbsState, now: number): Map<string, Holder> {
   const { detectMs, goneMs } = timing(s);
-  return [...s.holdings.holders].flatMap(([node, holder]) => {
+  const present = [...s.holdings.holders].flatMap(([node, holder]): [string, Holder][] => {
     const silenceMs = silenceOf(s, node, now);
-    if (silenceMs < detectMs) return holder.hasLeft ? [] : holder;
-    if (holder.callsLeft > 0) return holder;
+    if (silenceMs < detectMs) return holder.hasLeft ? [] : [[node, holder]];
+    if (holder.callsLeft > 0) return [[node, holder]];
     // Resetting nothing for this moment is faster than sparing its buckets, which the takeover would have to load.
-    if (silenceMs < goneMs && !holder.hasLeft) return { ...holder, announced: undefined };
+    if (silenceMs < goneMs && !holder.hasLeft) return [[node, { ...holder, announced: undefined }]];
     const isLost =
       holder.answers || holder.hasLeft || (holder.agent === null && now - holder.since >= UNHEARD_MS);
-    return isLost ? [] : holder;
+    return isLost ? [] : [[node, holder]];
   });
+  return new Map(present);
 }

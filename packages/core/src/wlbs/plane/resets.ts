@@ -80,13 +80,15 @@ export function updateResets(draft: Draft): void {
   const { s, now } = draft;
   const { holdings } = s;
   trackHolders(draft);
-  const all = presentHolders(s, now).map((holder) => announcementOf(s, holder));
+  const present = presentHolders(s, now);
+  const all = [...present.values()].map((holder) => announcementOf(s, holder));
   const inputs = [s.kernel.taken, ...all];
   if (areSame(inputs, holdings.inputs)) return;
   const epochs = all.flatMap((pages) => [pages?.[0]?.epoch.counter, pages?.[0]?.epoch.coordinator]);
   const basis = [s.kernel.taken, ...epochs];
   if (areSame(basis, holdings.basis) && now < holdings.computedAt + REFINE_PERIOD_MS) return;
-  Object.assign(holdings, { inputs, basis, computedAt: now });
+  const lost = [...holdings.holders.keys()].filter((node) => !present.has(node));
+  Object.assign(holdings, { inputs, basis, lost, computedAt: now });
   const spared = all.every((pages) => pages !== null) ? sparedBy(s, all) : null;
   if (isSameSpared(spared, holdings.spared)) return;
   holdings.spared = spared;

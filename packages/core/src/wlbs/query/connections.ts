@@ -35,6 +35,16 @@ export function classifierOf(plane: DataPlane): ConnectionClassifier {
   };
 }
 
+/** Whether the connection's packets are for this host to answer or reset. */
+export function ownsConnection(
+  { rules, hashSeed, isDefaultHost }: ConnectionClassifier,
+  connection: Connection,
+): boolean {
+  const match = ruleFor(rules, { protocol: "tcp", vip: connection.vip, port: connection.localPort });
+  if (!match) return isDefaultHost;
+  return match.rule.marks?.[bucketOf(match.affinity, connection, hashSeed)] === MARK.owned;
+}
+
 export interface ClassifiedConnections {
   /** The total, including connections that match no rule. */
   open: number;

@@ -150,12 +150,13 @@ function ruleViews(s: WlbsState): RuleView[] {
       s,
       s.policies.newest?.policy.rules.find(({ name }) => name === rule.name) ?? rule,
     );
-    const isOnTrial = health.health === "failing" && s.seen.health.get(rule.name)?.isOnTrial;
+    const result = s.seen.health.get(rule.name);
     return {
       name: rule.name,
       state: rule.mode === "disabled" ? "disabled" : (getOwn(s.intent.ruleStates, rule.name) ?? "enabled"),
       ...health,
-      ...(isOnTrial && { isProbeOnTrial: true }),
+      ...(health.health === "failing" && result?.isOnTrial && { isProbeOnTrial: true }),
+      ...(health.health === "healthy" && result?.isOverdue && { isProbeOverdue: true }),
       ownedCount: marks?.owned ?? 0,
       drainingCount: marks?.draining ?? 0,
       openConnections: s.clients.openByRule.get(rule.name) ?? 0,

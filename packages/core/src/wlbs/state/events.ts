@@ -18,7 +18,7 @@ import {
   type RuleView,
   type WlbsPolicy,
 } from "../types.ts";
-import type { SharedRecord, WlbsMessage } from "./messages.ts";
+import type { ConnectionPage, SharedRecord, WlbsMessage } from "./messages.ts";
 import type { Voters } from "./votes.ts";
 import type { WorkerReport } from "./workers.ts";
 
@@ -30,7 +30,7 @@ export interface RuleTarget {
   worker?: string;
 }
 
-/** The names of the WMI status codes (see docs/guides/run-a-cluster.md). `bad-params` means no usable policy, or a malformed target. */
+/** The names of the WMI status codes (see docs/reference/wlbs.md). `bad-params` means no usable policy, or a malformed target. */
 export type WlbsCode =
   "ok" | "already" | "drain-stop" | "bad-params" | "not-found" | "stopped" | "draining" | "suspended";
 
@@ -116,6 +116,8 @@ export type WlbsEvent =
       /** The keys of those outside its own buckets. Absent if there are too many. */
       kept?: number[];
     }
+  /** The pages of this host's list of connections that have changed. */
+  | { kind: "listed"; now: number; pages: readonly ConnectionPage[] }
   /** The connections could not be counted, so the last count is no longer valid. */
   | { kind: "countFailed"; now: number }
   /** A probe's state has changed. `text` is its last result, and `unasked` is why it currently cannot run. */
@@ -128,6 +130,7 @@ export type WlbsEvent =
       unasked?: string | null;
       /** See `RuleView.isProbeOnTrial`. */
       isOnTrial?: boolean;
+      isOverdue?: true;
       failure?: RuleView["failure"];
     }
   /** An admin has repaired or restarted a server, so its earlier failures no longer count. */
@@ -151,7 +154,8 @@ export type WlbsEvent =
   | { kind: "wake"; now: number };
 
 /** Work for the agent's main thread. `testLink` comes from a peer that has measured a loss. */
-export type WlbsRequest = Extract<WlbsEffect, { kind: "countNow" | "probeNow" }> | { kind: "testLink" };
+export type WlbsRequest =
+  Extract<WlbsEffect, { kind: "countNow" | "probeNow" | "promptClients" }> | { kind: "testLink" };
 
 export type WlbsEffect =
   /** `plane.leaseMs` is `leaseUntil` minus the event's `now`. Recompute it when the command actually runs. */
@@ -170,6 +174,8 @@ export type WlbsEffect =
   | { kind: "countNow" }
   /** Run these rules' probes immediately, and report their first result as their state (`health`). */
   | { kind: "probeNow"; rules: string[] }
+  /** Make the clients of a lost host's connections send a packet, if this host has their buckets. See `ConnectionPage` for the pages. */
+  | { kind: "promptClients"; pages: Uint8Array[] }
   /** Persist this state across restarts. */
   | { kind: "remember"; wanted: DesiredState }
   | { kind: "commandDone"; id: string; code: WlbsCode; message: string }

@@ -47,6 +47,8 @@ export interface HoldingsState {
   own: { inputs: readonly unknown[]; version: number; epoch: Epoch; sends: number; sentAt: number };
   /** Null while any connection could be on another host. `version` changes whenever it does. */
   spared: Spared | null;
+  /** The nodes that `spared` disregards, because they have stopped or are gone. */
+  lost: readonly string[];
   inputs: readonly unknown[];
   /** The buckets and epochs that `spared` is for. While they are the same, an outdated `spared` only covers too much. */
   basis: readonly unknown[];
@@ -61,6 +63,7 @@ export function initialHoldings(): HoldingsState {
     list: null,
     own,
     spared: null,
+    lost: [],
     inputs: [],
     basis: [],
     computedAt: 0,

@@ -1,6 +1,7 @@
 /** The state of a host whose agent has just started. */
 
 import { initialAnnouncements, initialClients } from "./clients.ts";
+import { initialConnectionLists } from "./connection-lists.ts";
 import { initialClock, initialHeartbeatState } from "./heartbeats.ts";
 import { initialHoldings } from "./holdings.ts";
 import { initialIntent, initialPolicies } from "./identity.ts";
@@ -34,6 +35,7 @@ export function initialState({ incarnation }: { incarnation: number }): WlbsStat
     clients: initialClients(),
     notices: initialAnnouncements(),
     holdings: initialHoldings(),
+    lists: initialConnectionLists(),
     seen: initialObservations(),
     workers: initialWorkers(),
     records: initialRecords(),

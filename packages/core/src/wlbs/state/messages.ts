@@ -212,4 +212,19 @@ export interface Records extends Envelope, Pick<Page, "page" | "pages"> {
 /** The number of records per page, which take 500 bytes. */
 export const PAGE_RECORDS = 25;
 
-export type WlbsMessage = Heartbeat | TableLayout | TablePart | Drains | Exceptions | Holdings | Records;
+/** A page of a host's open connections. It replaces the page with the same number, and can be used without the others. */
+export interface ConnectionPage {
+  page: number;
+  /** Left encoded, because the heartbeat thread only stores them. See `writeConnections` in `packages/protocol`. */
+  bytes: Uint8Array;
+}
+
+export interface ConnectionList extends Envelope, ConnectionPage {
+  kind: "connection-list";
+}
+
+/** A host lists at most this many pages. */
+export const CONNECTION_PAGES_MAX = 2048;
+
+export type WlbsMessage =
+  Heartbeat | TableLayout | TablePart | Drains | Exceptions | Holdings | Records | ConnectionList;

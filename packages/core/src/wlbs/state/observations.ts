@@ -8,6 +8,7 @@ export interface ProbeResult {
   text: string | null;
   unasked: string | null;
   isOnTrial: boolean;
+  isOverdue?: true | undefined;
   failure?: RuleView["failure"];
 }
 

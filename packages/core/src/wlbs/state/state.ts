@@ -3,6 +3,7 @@
  */
 import type { WlbsPolicy } from "../types.ts";
 import type { Announcements, Clients } from "./clients.ts";
+import type { ConnectionLists } from "./connection-lists.ts";
 import type { WlbsEffect } from "./events.ts";
 import type { Clock, HeartbeatState } from "./heartbeats.ts";
 import type { HoldingsState } from "./holdings.ts";
@@ -49,6 +50,8 @@ export interface WlbsState {
   notices: Announcements;
   /** Which connections other hosts may have. Written by `plane/holdings.ts`, `plane/holders.ts` and `plane/resets.ts`. */
   holdings: HoldingsState;
+  /** The open connections of all hosts. Written by `plane/connection-lists.ts`. */
+  lists: ConnectionLists;
   /** The agent's observations. Written by `machine/observations.ts`, `machine/first-probe.ts` and `convergence/deafness.ts`. */
   seen: Observations;
   /** Where the workers may be running. Written by `workers/`; `enable` resets the electors. */
@@ -93,6 +96,7 @@ export function copyState(s: WlbsState): WlbsState {
     clients: { ...s.clients },
     notices: { ...s.notices },
     holdings: { ...s.holdings },
+    lists: { ...s.lists },
     seen: { ...s.seen },
     workers: { ...s.workers },
     records: { ...s.records },

@@ -32,6 +32,18 @@ interface Host {
   namespace: Namespace;
 }
 
+/** The behavior of the dead host's clients, and the minimum age of their connections. */
+interface Clients {
+  verb: "retry" | "wait";
+  ageMs: number;
+}
+
+const [young, old, waiting] = [
+  { verb: "retry", ageMs: 0 },
+  { verb: "retry", ageMs: 5_000 },
+  { verb: "wait", ageMs: 5_000 },
+] as const satisfies Clients[];
+
 interface Site {
   client: Program;
   /** By host name. */
@@ -59,11 +71,15 @@ async function startSite(net: number, hosts: readonly Host[]): Promise<Site> {
 }
 
 /** The times from the death until each of the host's clients has its response. Throws if a connection to another host breaks. */
-async function loseHost({ client, servers }: Site, dead: Host, kill: () => void): Promise<number[]> {
+async function loseHost(
+  { client, servers }: Site,
+  { dead, verb, ageMs }: Clients & { dead: Host },
+  kill: () => void,
+): Promise<number[]> {
   await client.ask({ verb: "open", count: 60 });
-  await pause(Math.random() * 500);
+  await pause(ageMs + Math.random() * 500);
   const since = strike(dead.namespace, kill);
-  const { respondedAt, open } = (await client.ask({ verb: "retry", host: dead.name })) as {
+  const { respondedAt, open } = (await client.ask({ verb, host: dead.name })) as {
     respondedAt: (number | null)[];
     open: number;
   };
@@ -76,10 +92,14 @@ async function loseHost({ client, servers }: Site, dead: Host, kill: () => void)
   return respondedAt.map((at) => (at ?? 0) - since);
 }
 
-async function ourRound(cluster: Cluster, site: Site, round: number): Promise<number[]> {
+async function ourRound(
+  cluster: Cluster,
+  site: Site,
+  { round, ...clients }: Clients & { round: number },
+): Promise<number[]> {
   const dead = cluster.hosts[round % cluster.hosts.length];
   if (!dead) throw new Error("There is no host.");
-  const times = await loseHost(site, dead, () => dead.agent?.kill("SIGKILL"));
+  const times = await loseHost(site, { dead, ...clients }, () => dead.agent?.kill("SIGKILL"));
   wipe(cluster, dead);
   cable(dead.namespace, "up");
   startAgent(cluster, dead);
@@ -94,7 +114,7 @@ async function vrrpRound(
   { net, master }: { net: number; master: VrrpHost },
   site: Site,
 ): Promise<number[]> {
-  const times = await loseHost(site, master, () => killVrrp(context, master));
+  const times = await loseHost(site, { dead: master, ...young }, () => killVrrp(context, master));
   wipeVrrp(context, net, master);
   cable(master.namespace, "up");
   const before = master.masterSince.length;
@@ -120,9 +140,11 @@ async function measure(context: Context, { name, net, goalMs }: (typeof presets)
   await converge(cluster);
   await until("the first host is master", () => master.masterSince.length > 0);
   await pause(3_000);
-  const [ours, theirs]: [number[][], number[]] = [[], []];
+  const [ours, theirs, oursOld, oursWaiting]: [number[][], number[], number[], number[]] = [[], [], [], []];
   for (let round = 1; round <= (context.isQuick ? 3 : 9); round += 1) {
-    ours.push(await ourRound(cluster, own, round));
+    ours.push(await ourRound(cluster, own, { round, ...young }));
+    oursOld.push(mean(await ourRound(cluster, own, { round, ...old })));
+    oursWaiting.push(...(await ourRound(cluster, own, { round, ...waiting })));
     theirs.push(mean(await vrrpRound(context, { net: net + 1, master }, other)));
     context.progress(
       `${name}, round ${round}: ours ${Math.round(mean(ours.at(-1) ?? []))} ms, keepalived ${Math.round(theirs.at(-1) ?? 0)} ms`,
@@ -137,7 +159,7 @@ async function measure(context: Context, { name, net, goalMs }: (typeof presets)
     note: `direct mode; keepalived: advert_int ${intervalS}; requests begin within 0.5 s of the death`,
   };
   const against = { name: "keepalived", values: theirs };
-  const limits = { goal: { atMost: 1.2 }, bound: { atMost: 2 } };
+  const limits = { goal: { atMost: 1 }, bound: { atMost: 2 } };
   return [
     {
       ...row,
@@ -147,6 +169,26 @@ async function measure(context: Context, { name, net, goalMs }: (typeof presets)
       ours: ours.map(mean),
       against,
       judged: "ratio",
+    },
+    {
+      ...row,
+      ...limits,
+      what: `the same on connections older than 5 s, ${name}`,
+      statistic: "median",
+      ours: oursOld,
+      against,
+      judged: "ratio",
+    },
+    {
+      ...row,
+      what: `death until the last reset of a waiting client, ${name}`,
+      note: "direct mode; connections older than 5 s; the goal is 1 s after the detection time",
+      statistic: "max",
+      ours: oursWaiting,
+      against: null,
+      judged: "ours",
+      goal: { atMost: heartbeat.periodMs * heartbeat.tolerance + 1_000 },
+      bound: null,
     },
     {
       ...row,
