@@ -11,6 +11,7 @@ import { run } from "./lib/run.ts";
 import { runProgram, runtimeNode, setUpPackages, setUpPostgres } from "./lib/setup.ts";
 import { reportError, UserError } from "./lib/steps.ts";
 import { runOnTemporarySystem } from "./lib/temporary-system.ts";
+import { installPrograms } from "./lib/test-run/programs.ts";
 
 const usageWlbs = `Usage: npm run bench:wlbs -- [options]
 
@@ -88,6 +89,7 @@ async function main(): Promise<number> {
   if (tier === "console") return benchConsole(rest);
   if (tier === "lab") return benchLab(rest);
   if (tier === "keepalived") return benchKeepalived(rest);
+  if (tier === "backups") return benchBackups(rest);
   if (tier === "truth") return benchTruth(rest);
   const { args, assumeYes, isList } = readWlbsOptions(tier, rest);
   stopOnSignals(async () => {});
@@ -162,6 +164,16 @@ async function benchKeepalived(rest: string[]): Promise<number> {
     args: [],
     startArguments: ["--pairs", "one"],
   });
+}
+
+async function benchBackups(rest: string[]): Promise<number> {
+  parseArgumentsOrHelp({}, "Usage: npm run bench:backups\n\nRequires root and 8 GB of disk space.\n", rest);
+  if (process.getuid?.() !== 0) throw new UserError("The benchmark needs root.", "Run it with sudo.");
+  await setUpPackages();
+  const missing = await installPrograms({ pgbackrest: "pgbackrest", pg_createcluster: "postgresql" });
+  if (missing.length > 0)
+    throw new UserError(`The benchmark needs ${missing.join(", ")}.`, "Install them.", 3);
+  return runProgram(["agents/postgresql/src/testing/bench/main.ts"]);
 }
 
 /** Runs a benchmark that starts its own PostgreSQL. */
@@ -251,7 +263,7 @@ function readWlbsOptions(tier: string | undefined, rest: string[]) {
   if (tier !== "wlbs")
     throw new UserError(
       `Unknown benchmark "${tier ?? ""}".`,
-      "Choose from: wlbs, mscs, audit, controller, console, lab, keepalived, truth.",
+      "Choose from: wlbs, mscs, audit, controller, console, lab, keepalived, backups, truth.",
       2,
     );
   const args = rest.filter((word) => word !== "--yes");

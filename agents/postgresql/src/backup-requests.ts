@@ -1,16 +1,20 @@
 /** The agent's part of Bulkhead's backups: it sets pgBackRest up, and answers the controller's requests. */
 import { dirname } from "node:path";
+import { present } from "@bulkhead/core/fleet";
 import { type BackupRequest, type DatabaseAnswer, rangesOf, spansOf } from "@bulkhead/core/mscs";
+import { majorAt } from "@bulkhead/core/mscs/database-agent";
 import type { BundleSecrets } from "@bulkhead/protocol";
+import { Upkeep } from "./backup-upkeep.ts";
 import { type BackupContext, repositoryOfGroup, repositoryOfStanza } from "./backups/context.ts";
 import { writeMark } from "./backups/mark.ts";
-import { Repository, readStanzas } from "./backups/repository.ts";
+import { Repository, readStanza, readStanzas } from "./backups/repository.ts";
 import { repositoryDisk, shortageIn } from "./backups/room.ts";
 import { schedule } from "./backups/setup.ts";
 import { expectedVersion } from "./backups/software.ts";
-import { Upkeep } from "./backups/upkeep.ts";
 import { planRestore } from "./restores/restore-plan.ts";
+import { readCopy, removeCopy, serveCopy } from "./tasks/copy-unit.ts";
 import { stopTask, superviseTask } from "./tasks/task-units.ts";
+import { readUpgradeFacts } from "./upgrades/upgrade-place.ts";
 
 /** The segments that were read before this limit stay cached for the next request. */
 const rangesMs = 45_000;
@@ -33,6 +37,7 @@ export function applyRepositories(context: BackupContext, secrets: BundleSecrets
 export async function answerBackupRequest(
   host: BackupContext,
   request: BackupRequest,
+  password?: string,
 ): Promise<DatabaseAnswer<BackupRequest["ask"]>> {
   const upkeep = upkeepOf(host);
   const { changes, cache } = upkeep;
@@ -77,8 +82,26 @@ export async function answerBackupRequest(
         await schedule(host, upkeep.server, request);
       });
       return {};
+    case "planCopy": {
+      const { stanza } = repositoryOfStanza(host, request.stanza);
+      return {
+        major: present(majorAt(await readStanza({ ...host, stanza }), request.at), "a backup's version"),
+      };
+    }
+    case "serveCopy":
+      await changes.run(() => serveCopy(host, repositoryOfStanza(host, request.stanza), request));
+      return {};
+    case "copy": {
+      const copy = await readCopy(host, repositoryOfStanza(host, request.stanza));
+      return { copy: copy && { ...copy, password: request.hasPassword ? copy.password : null } };
+    }
+    case "removeCopy":
+      await changes.run(() => removeCopy(host, repositoryOfStanza(host, request.stanza)));
+      return {};
+    case "planUpgrade":
+      return readUpgradeFacts(host, request);
     case "task":
-      return changes.run(() => superviseTask(host, request));
+      return changes.run(() => superviseTask(host, request, password));
     case "stopTask":
       await changes.run(() => stopTask(host, request.id));
       return {};

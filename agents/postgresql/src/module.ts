@@ -129,7 +129,7 @@ export function createDatabaseModule(machine: Machine): DatabaseModule {
       case "retirePassword":
         return retirePassword(machine, targetOf(request), request).then(() => ({}));
       default:
-        return answerBackupRequest(backupsOf(applied), request);
+        return answerBackupRequest(backupsOf(applied), request, password);
     }
   }
 

@@ -23,6 +23,7 @@ export function labPrograms(osRelease: string): LabProgram[] {
   const { packages } = own.family === "debian" ? own : distributionOf("");
   return [
     { program: "nft", packages: packages.nftables, tier: "front" },
+    { program: "python3", packages: packages.python, tier: "front" },
     { program: "ip", packages: "iproute2", tier: "front" },
     { program: "nsenter", packages: "util-linux", tier: "front" },
     { program: "unshare", packages: "util-linux", tier: "front" },

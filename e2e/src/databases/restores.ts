@@ -10,11 +10,17 @@ export interface Mistake {
   lost: string;
 }
 
+/** Resolves with the next whole second, once it has passed. */
+export async function nextSecond(): Promise<number> {
+  const at = Math.ceil(Date.now() / 1000) * 1000;
+  await expect.poll(Date.now, { timeout: 5_000 }).toBeGreaterThan(at);
+  return at;
+}
+
 export async function makeMistake(): Promise<Mistake> {
   const [kept, lost] = [`kept ${Date.now()}`, `lost ${Date.now()}`];
   expect(await commits(kept)).toBe(true);
-  const at = Math.ceil(Date.now() / 1000) * 1000;
-  await expect.poll(Date.now, { timeout: 5_000 }).toBeGreaterThan(at);
+  const at = await nextSecond();
   expect(await commits(lost)).toBe(true);
   return { at, kept, lost };
 }

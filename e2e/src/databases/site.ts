@@ -41,10 +41,16 @@ export function printed(output: string, pattern: RegExp): string {
 interface Machines {
   hasSecondPair?: boolean;
   enrollsSecondPair?: boolean;
+  /** Debian 12, with the packages for its upgrade. */
+  isOld?: boolean;
 }
 
 /** Enrolls the machines before the file's tests, and deploys nothing. */
-export function useMachines({ hasSecondPair = false, enrollsSecondPair = hasSecondPair }: Machines = {}): {
+export function useMachines({
+  hasSecondPair = false,
+  enrollsSecondPair = hasSecondPair,
+  isOld = false,
+}: Machines = {}): {
   packageFile: string;
 } {
   const built = { packageFile: "" };
@@ -52,7 +58,9 @@ export function useMachines({ hasSecondPair = false, enrollsSecondPair = hasSeco
   const databases = enrollsSecondPair ? [...pair, ...secondPair] : pair;
   const roles = { front, postgresql: databases, witness: [witness] };
   async function boot(): Promise<void> {
-    const system = await bareSystem("trixie", ["patroni etcd-server python3-etcd"]);
+    const system = await (isOld
+      ? bareSystem("bookworm", [], { canUpgrade: true })
+      : bareSystem("trixie", ["patroni etcd-server python3-etcd"]));
     machines = startMachines("--system", system, "--pairs", hasSecondPair ? "two" : "one");
     await bootOnly(machines, [...Object.values(roles).flat(), controller]);
   }

@@ -4,6 +4,8 @@ import { sequenceConfig } from "../machines/sequence-config.ts";
 export default sequenceConfig(import.meta.dirname, [
   "settings.long.test.ts",
   "week.long.test.ts",
+  "both-upgrades.long.test.ts",
+  "interrupted-upgrade.long.test.ts",
   "backup.long.test.ts",
   "move-in.long.test.ts",
   "interrupted-restore.long.test.ts",

@@ -4,13 +4,17 @@ import { expect, it } from "vitest";
 import { startVisitors, withoutFailedRequests } from "../application/gitea.ts";
 import { asRoot } from "../application/machines.ts";
 import { seconds, slowly } from "../application/shown.ts";
-import { sh } from "../machines/first-site.ts";
+import { owner, waitForHealthyPair } from "../fleet.ts";
+import { sh, witness } from "../machines/first-site.ts";
 import { inSiteConsole } from "../manual/site-console.ts";
-import { heal, protectedPair } from "../replicated/pair.ts";
+import { heal } from "../replicated/pair.ts";
 import { trustDatabases } from "../replicated/tls.ts";
-import { lab } from "../system.ts";
+import { lab, until } from "../system.ts";
+import { expectIsolated, inCopy } from "./copies.ts";
 import { declare } from "./declare.ts";
-import { applyEdit, controller, init, printed, typed, useMachines } from "./site.ts";
+import { untilIdle } from "./jobs.ts";
+import { nextSecond } from "./restores.ts";
+import { address, applyEdit, controller, init, printed, typed, useMachines } from "./site.ts";
 import {
   allIsUp,
   blockOrders,
@@ -41,7 +45,7 @@ async function expectOnly(next: string): Promise<void> {
 
 it("init proposes settings for the machines, and the doctor has nothing to add", async () => {
   await installApplication();
-  const output = await init("--shared-sessions --database app --no-backup");
+  const output = await init("--shared-sessions --database app --backup");
   expect(output).toContain("log_lock_waits: on");
   uri = printed(output, connectionString);
   expect(await onPrimary("SHOW shared_preload_libraries; SHOW log_lock_waits")).toBe(
@@ -106,6 +110,32 @@ it("changes the password with one command, and no request fails", async () => {
   await expectOnly(printed(output, connectionString));
 });
 
+it("gets a dropped table back with two commands, from a copy that is removed on request", () =>
+  withoutFailedRequests(async () => {
+    await untilIdle();
+    await onPrimary("SET ROLE app; CREATE TABLE invoices AS SELECT generate_series(1, 100000) AS id");
+    const at = new Date(await nextSecond()).toISOString();
+    await onPrimary("DROP TABLE invoices");
+    const copy = printed(await typed(`bulkhead database copy sql --to ${at}`), connectionString);
+    await typed("bulkhead database recover sql app invoices --as invoices");
+    expect(await onPrimary("SET ROLE app; SELECT count(*) FROM invoices")).toBe("100000");
+    await expectIsolated(copy, address);
+    expect(await typed("bulkhead database copy sql")).toContain(copy);
+    expect(await typed("bulkhead database copy sql --to latest", { exitCode: 1 })).toContain(
+      "already has a copy",
+    );
+    const logs = "bulkhead audit list --json --limit 500; bulkhead jobs --json; journalctl -u bulkhead";
+    expect(`${await sh(controller, logs)}${await sh(witness, "journalctl")}`).not.toContain(
+      new URL(copy).password,
+    );
+    expect(await sh(witness, "systemctl show -P RuntimeMaxUSec bulkhead-copy-data-sql")).toMatch(
+      /^(1d|23h 59min)/,
+    );
+    await typed("bulkhead database copy sql --remove --yes");
+    expect(await inCopy(copy, "SELECT 1")).toContain("Connection refused");
+    expect(await sh(witness, "ls /var/lib/bulkhead-backups")).not.toContain("copy");
+  }));
+
 it("does the same in a browser", () =>
   inSiteConsole(controller, (page) =>
     withoutFailedRequests(async () => {
@@ -120,20 +150,38 @@ it("does the same in a browser", () =>
       );
       await button(page, `Terminate ${pid}`).click();
       await button(dialog, "Terminate session").click();
+      await inBrowser(dialog).toBeHidden();
       await allIsUp();
+      await button(page, "Start a copy").click();
+      await dialog.getByLabel("Copy as of").selectOption("latest");
+      await button(dialog, "Start the copy").click();
+      await inBrowser(dialog).toContainText("The copy runs on witness-1");
+      await page.keyboard.press("Escape");
+      await button(page, "Show the connection string").click();
+      await inBrowser(page.getByText("postgresql://bulkhead_copy:")).toBeVisible();
+      await button(page, "Recover data").click();
+      await dialog.getByLabel("Database", { exact: true }).fill("app");
+      await button(dialog, "Recover").click();
+      await inBrowser(dialog).toContainText("is now the database app_recovered");
+      expect(await onPrimary("\\connect app_recovered\nSELECT count(*) FROM invoices")).toBe("100000");
+      await page.keyboard.press("Escape");
+      await button(page, "Remove the copy").click();
+      await button(dialog, "Remove the copy").click();
+      await inBrowser(dialog).toBeHidden();
       await button(page, "Change password").click();
       await dialog.getByLabel("User", { exact: true }).fill("app");
       await inBrowser(dialog).toContainText("The application of web restarts");
       await button(dialog, "Change password").click();
-      await inBrowser(dialog.getByLabel("Connection string")).toBeVisible();
+      await inBrowser(dialog.getByLabel("Connection string", { exact: true })).toBeVisible();
       await page.keyboard.press("Escape");
       await inBrowser(dialog).toContainText("The previous password of app no longer works");
-      await expectOnly((await dialog.getByLabel("Connection string").textContent()) ?? "");
+      await expectOnly((await dialog.getByLabel("Connection string", { exact: true }).textContent()) ?? "");
     }),
   ));
 
 it("keeps the application working if the primary is lost during a change of the password", async () => {
-  const { primary } = await protectedPair();
+  await waitForHealthyPair();
+  const primary = await until("a primary", owner);
   const changing = typed("bulkhead database password sql app || :");
   await expect
     .poll(
@@ -169,6 +217,25 @@ it("lists 500 sessions beside 200 databases, and the doctor proposes a setting t
   await expect.poll(async () => (await database())?.reason, slowly).toContain("500 sessions");
   for (const command of ["bulkhead database activity sql", "bulkhead show sql || :", "bulkhead --version"])
     console.log(`${command}: ${await timeOf(controller, `{ ${command}; }`)} ms`);
+  await inSiteConsole(controller, async (page) => {
+    const link = page.getByRole("link", { name: "View the sessions of data/sql" }).first();
+    await inBrowser(link).toBeVisible();
+    // In the page itself, because a search by role takes long among 200 rows.
+    const loadMs = await page.evaluate<number>(`(async () => {
+      const began = performance.now();
+      const shows = (text) => document.querySelector("main").textContent.includes(text);
+      [...document.links].find((link) => link.href === new URL(${JSON.stringify(await link.getAttribute("href"))}, location).href).click();
+      while (!(shows("UPDATE orders") && shows("postgresql://")) && performance.now() - began < 60000)
+        await new Promise(requestAnimationFrame);
+      return performance.now() - began;
+    })()`);
+    console.log(`The database's page: ${Math.round(loadMs)} ms`);
+    await inBrowser(page.getByRole("table", { name: "Sessions" })).toContainText("UPDATE orders");
+    await button(page, "Show all 201 databases").click();
+    await page.getByLabel("Search databases").fill("d99");
+    await inBrowser(page.getByRole("table", { name: "Databases" })).toContainText("/d99");
+  });
+  expect((await sh(controller, "bulkhead show sql || :")).match(/^d\d+ /gm)).toHaveLength(200);
   expect(
     (await sh(controller, "bulkhead database activity sql --all")).match(/blocked by \d+/g),
   ).toHaveLength(500);

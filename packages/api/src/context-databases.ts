@@ -3,6 +3,7 @@ import type { Refusal } from "@bulkhead/core/fleet";
 import type {
   DatabaseActivity,
   DatabaseStatus,
+  Recovery,
   RestoreRequest,
   SessionSignal,
   TimeRange,
@@ -123,6 +124,31 @@ export interface RestorePlan {
   consequences: string[];
 }
 
+export interface RunningCopy {
+  /** The time that it was restored to. Null for the end of the archive. */
+  at: number | null;
+  lastCommitAt: number | null;
+  expiresAt: number;
+  /** PostgreSQL's major version. */
+  version: number;
+  /** It has the password only in the result of `copyLogin`. */
+  uri: string;
+}
+
+export interface CopyView {
+  copy: RunningCopy | null;
+  /** False if there is no backup machine, or it has not answered. */
+  isKnown: boolean;
+  /** The job that is making one. */
+  runningJob: string | null;
+}
+
+export interface UpgradePlan {
+  /** The current major version. */
+  from: number;
+  consequences: string[];
+}
+
 /** The differences from the source. A cutover is refused until there is nothing to declare, and no finding is an error. */
 export interface CutoverPlan {
   findings: { isError: boolean; message: string; fix: string }[];
@@ -156,6 +182,13 @@ export interface DatabaseJobsContext {
   backUp(actor: Actor, request: DatabaseTarget & { testOnly: boolean }): StartedJob;
   planRestore(request: DatabaseTarget & RestoreRequest): Outcome<RestorePlan>;
   restore(actor: Actor, request: DatabaseTarget & RestoreRequest & { confirm: string }): StartedJob;
+  getCopy(target: DatabaseTarget): Promise<CopyView | Missing>;
+  copy(actor: Actor, request: DatabaseTarget & { at: number | null; hours: number }): StartedJob;
+  copyLogin(actor: Actor, target: DatabaseTarget): Outcome<RunningCopy>;
+  removeCopy(actor: Actor, target: DatabaseTarget): Outcome<null>;
+  recover(actor: Actor, request: DatabaseTarget & Recovery): StartedJob;
+  planUpgrade(request: DatabaseTarget & { version: number }): Outcome<UpgradePlan>;
+  upgrade(actor: Actor, request: DatabaseTarget & { version: number }): StartedJob;
   planFollow(target: DatabaseTarget): Outcome<null>;
   planCutover(target: DatabaseTarget): Outcome<CutoverPlan>;
   follow(actor: Actor, target: DatabaseTarget): StartedJob;

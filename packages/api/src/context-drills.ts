@@ -1,4 +1,4 @@
-/** Drills, which are jobs. See docs/guides/drills.md. */
+/** Drills, which are jobs. See docs/guides/readiness.md. */
 import type { DrillPlan, DrillReport, DrillRequest } from "@bulkhead/core/drills";
 import type { Refusal } from "@bulkhead/core/fleet";
 import type { Actor, Missing } from "./context.ts";

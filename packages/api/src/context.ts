@@ -49,7 +49,7 @@ export interface Caller extends Actor, Grant {
 export interface CommandOutcome {
   node: string;
   code: StatusCode;
-  /** The code's WMI number (docs/guides/run-a-cluster.md, "Result codes"). */
+  /** The code's WMI number (docs/reference/wlbs.md, "Result codes"). */
   status: number;
   /** Human-readable. For query, display, params and queryport, this is the full multi-line output. */
   message: string;

@@ -15,6 +15,9 @@ export function shellWords(words: readonly string[]): string {
   return words.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(" ");
 }
 
+/** Quotes a path for a unit's property. */
+export const unitPath = (path: string): string => `"${path.replaceAll(/["\\]/g, "\\$&")}"`;
+
 export interface TransientUnit {
   /** By default, systemd makes one up. */
   name?: string;

@@ -5,6 +5,7 @@ replication_user=bulkhead_replication
 slot=bulkhead
 create_slot="SELECT pg_create_physical_replication_slot('$slot', true)
   WHERE NOT EXISTS (SELECT FROM pg_replication_slots WHERE slot_name = '$slot')"
+create_role="DO \$\$ BEGIN CREATE ROLE $replication_user; EXCEPTION WHEN duplicate_object THEN END \$\$"
 connection=''
 
 # Both nodes derive the same password from Corosync's key, so it is never sent or stored in the CIB.
@@ -72,7 +73,7 @@ create_user() {
   secret=$(password) || return
   printf '%s\n' "$secret" "$secret" | as_user PGOPTIONS="$session_options -c synchronous_commit=local -c password_encryption=scram-sha-256" \
     timeout 10 setsid -w "$programs/psql" -XqAt -v ON_ERROR_STOP=1 -h "$(place)" -p "$OCF_RESKEY_port" -U "$OCF_RESKEY_user" -d postgres \
-    -c "DO \$\$ BEGIN CREATE ROLE $replication_user; EXCEPTION WHEN duplicate_object THEN END \$\$;
+    -c "$create_role;
       ALTER ROLE $replication_user LOGIN REPLICATION;
       ALTER ROLE $replication_user SET statement_timeout = 0;
       GRANT pg_read_all_stats TO $replication_user;
@@ -94,6 +95,7 @@ write_hba() {
     done
     echo "host all $replication_user all reject $mark"
     echo "host replication $replication_user all reject $mark"
+    closing_entries "$mark"
     declared_clients "$mark"
   )
   capture become_user sh -ec 'file=$(readlink -f "$1")

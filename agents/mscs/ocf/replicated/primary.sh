@@ -10,7 +10,7 @@ max_stall=180
 min_lag=4194304 min_lag_seconds=2
 
 # The results of $primary_query.
-primary_query='' in_recovery='' flushed='' has_our_setting='' commit_level='' sender='' replica_at='' retained='' is_wal_awaited=''
+primary_query='' in_recovery='' flushed='' has_our_setting='' commit_level='' sender='' replica_at='' retained='' is_wal_awaited='' primary_sorting=''
 # What follows from them, and from the titles of the server's processes.
 steering=unknown stream=behind is_waiting=''
 barrier='' rounded=0
@@ -28,6 +28,7 @@ check_primary() {
   if [ "$server" = writable ]; then
     [ -n "$disk_fault" ] || check_settings
     prove_certificate
+    [ -n "$disk_fault" ] || check_sort_order "$primary_sorting"
     set_ready no
     [ -n "$silence" ] || ! admit_replica || set_ready yes
   fi
@@ -77,15 +78,15 @@ check_primary() {
   report
   [ -z "$flushed" ] || [ -n "$is_unreported" ] || note_proof
   ! is_primary_settled || rest_if_settled "SELECT NOT in_recovery AND has_our_setting AND level = '$commit_level' AND sender = 'streaming'
-      AND replica_at >= flushed AND behind < $min_lag AND behind_seconds < $min_lag_seconds AND NOT is_wal_awaited AND has_privileges
+      AND replica_at >= flushed AND behind < $min_lag AND behind_seconds < $min_lag_seconds AND NOT is_wal_awaited AND has_privileges AND sorting = 'same'
       AND NOT EXISTS (SELECT FROM pg_stat_get_activity(NULL) WHERE wait_event = 'SyncRep')
     FROM ($primary_query) AS status
-      (in_recovery, flushed, has_our_setting, level, sender, replica_at, behind, behind_seconds, retained, is_wal_awaited, has_privileges)"
+      (in_recovery, flushed, has_our_setting, level, sender, replica_at, behind, behind_seconds, retained, is_wal_awaited, has_privileges, sorting)"
   return "$promoted"
 }
 
 is_primary_settled() {
-  [ "$ready:$steering:$stream:$replica_lag:$replica_lag_seconds" = yes:confirmed:current:0:0 ] || return 1
+  [ "$ready:$steering:$stream:$replica_lag:$replica_lag_seconds" = yes:confirmed:current:0:0 ] && ! is_closed || return 1
   case "$fact_mode:$standing:$fact_offer:$peer_standing:$peer_ready" in
     synchronous:shared:open:replica:yes | asynchronous:sole:none:replica:* | asynchronous:forced:none:replica:*) ;;
     *) return 1 ;;
@@ -124,20 +125,21 @@ find_acknowledged() {
 # WAL positions are byte counts. $replica_at is the one that commits wait for.
 read_primary_status() {
   local behind behind_seconds has_privileges
-  flushed='' is_wal_awaited=''
+  flushed='' is_wal_awaited='' primary_sorting=''
   name_awaited
+  name_sort_order
   primary_query="SELECT pg_is_in_recovery(), own - '0/0', current_setting('synchronous_standby_names') = '$awaited_name', level,
       coalesce(state, '-'), coalesce(CASE level WHEN 'remote_apply' THEN replay_lsn ELSE flush_lsn END - '0/0', 0),
       coalesce(own - replay_lsn, own - restart_lsn, 0), coalesce(extract(epoch FROM replay_lag)::int, 0),
       coalesce(own - restart_lsn, 0), $wal_waiters,
-      has_function_privilege(to_regrole('$replication_user')::oid, 'pg_read_binary_file(text)', 'EXECUTE')
+      has_function_privilege(to_regrole('$replication_user')::oid, 'pg_read_binary_file(text)', 'EXECUTE'), $sorting_sql
     FROM (SELECT CASE WHEN pg_is_in_recovery() THEN '0/0' ELSE pg_current_wal_flush_lsn() END,
       current_setting('synchronous_commit')) AS wal (own, level)
     LEFT JOIN pg_stat_replication ON application_name = 'bulkhead_$peer_session' AND usename = '$replication_user'
     LEFT JOIN pg_replication_slots ON slot_name = '$slot'
     ORDER BY backend_start DESC LIMIT 1"
   query 2 "$primary_query" || return
-  read -r in_recovery flushed has_our_setting commit_level sender replica_at behind behind_seconds retained is_wal_awaited has_privileges <<END
+  read -r in_recovery flushed has_our_setting commit_level sender replica_at behind behind_seconds retained is_wal_awaited has_privileges primary_sorting <<END
 $said
 END
   # They are lost if the database postgres is created again, for example from a dump.
@@ -204,6 +206,8 @@ explain_commits() {
     waits="PostgreSQL on $me does not respond." fix="Check the node's load and its disk."
   elif [ "$logins" != unknown ]; then
     waits="PostgreSQL on $me refuses new connections: $silence." fix="Check its log."
+  elif is_closed; then
+    waits=$(explain_closing) fix="Wait for the rebuild. It is repeated if it fails."
   elif [ "$fact_advice" = reach_witness ]; then
     waits="Commits are waiting, because $peer does not respond and the witness has not let $me continue alone." fix="Check that $me reaches the witness on TCP port $term_port, and start $peer."
   elif [ "$fact_advice" = start_or_confirm ]; then

@@ -84,6 +84,8 @@ report() {
   ! has_crashed_lately || note="PostgreSQL on $me has restarted after one of its processes crashed. Its log names the query. $note"
   [ -z "$is_term_unstored" ] || note="$me cannot write $term_file, so it would need $peer after a reboot. Check that disk. $note"
   ! is_certificate_refused || note="PostgreSQL on $me has not loaded the fleet's certificate, so its clients cannot verify it. Its log has the reason. $note"
+  if is_closed; then show bulkhead-admission closed; else show bulkhead-admission ''; fi
+  [ "$role" = primary ] || ! is_closed || note="The replica on $me admits no clients, because it has another version of glibc or ICU than the indexes were built with. $note"
   show bulkhead-note "${note% }"
   [ "$request" != check ] || [ -n "$is_unreported" ] || remove_request
 }

@@ -33,6 +33,7 @@ has_role_settled() {
 
 become_primary() {
   local address
+  reindex_before_promotion
   for address in $own_addresses; do release "$address"; done
   [ "$arbiter" != witness ] || remove_lease
   end_restore || return

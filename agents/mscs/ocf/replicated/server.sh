@@ -133,6 +133,7 @@ launch_server() {
   remove_overrides || return
   [ "$action" != start ] || patience=10
   forget_handover
+  forget_sort_order
   forget_written_settings
   note_answer
   forget_detachment

@@ -3,7 +3,7 @@
 
 # The results of $standby_query.
 standby_query='' replayed='' received='' is_streaming='' is_settled='' is_paused='' has_target='' replay_wait='' apply_delay=''
-last_commit=''
+standby_sorting='' last_commit=''
 launch=current
 # Why the replay of a backup cannot reach its target.
 missed_target=''
@@ -30,6 +30,7 @@ check_standby() {
     ! { is_our_server || [ -n "$disk_fault" ]; } || check_durability "$received"
     check_settings
     prove_certificate
+    [ -n "$disk_fault" ] || admit_clients "$standby_sorting"
     restart_if_asked
     enable_checksums_if_asked
   fi
@@ -50,7 +51,8 @@ check_standby() {
   retry_archiving
   report
   ! is_replica_settled || rest_if_settled "SELECT replayed >= received AND is_streaming AND NOT is_paused AND apply_delay = '0' AND NOT has_target
-    FROM ($standby_query) AS status (replayed, received, is_streaming, replay_wait, is_paused, apply_delay, has_target)"
+      AND sorting = '$standby_sorting'
+    FROM ($standby_query) AS status (replayed, received, is_streaming, replay_wait, is_paused, apply_delay, has_target, sorting)"
   return "$success"
 }
 
@@ -113,7 +115,8 @@ inspect_restore() {
 # Sets $replayed to an empty string if the server does not answer. $is_settled: it has replayed all its WAL.
 read_standby_status() {
   local unwanted
-  replayed='' is_settled='' is_paused='' has_target=''
+  replayed='' is_settled='' is_paused='' has_target='' standby_sorting=''
+  name_sort_order
   standby_query="SELECT coalesce(pg_last_wal_replay_lsn() - '0/0', 0),
       coalesce(greatest(pg_last_wal_receive_lsn(), pg_last_wal_replay_lsn()) - '0/0', 0),
       coalesce((pg_stat_get_wal_receiver()).status = 'streaming', false),
@@ -121,13 +124,13 @@ read_standby_status() {
       pg_is_in_recovery() AND pg_is_wal_replay_paused(), current_setting('recovery_min_apply_delay'),
       concat(current_setting('recovery_target'), current_setting('recovery_target_time'), current_setting('recovery_target_xid'),
         current_setting('recovery_target_name'), current_setting('recovery_target_lsn')) <> ''
-        OR current_setting('recovery_target_timeline') <> 'latest' AND '$standing' = 'replica'"
+        OR current_setting('recovery_target_timeline') <> 'latest' AND '$standing' = 'replica', $sorting_sql"
   # A slot that is left from this node's time as the primary would keep WAL forever.
   [ "$standing" = replica ] && unwanted=$slot || unwanted=
   query 2 "$standby_query,
       (SELECT count(pg_drop_replication_slot(slot_name)) FROM pg_get_replication_slots() WHERE slot_name = '$unwanted' AND NOT active),
       to_char(pg_last_xact_replay_timestamp() AT TIME ZONE 'UTC', 'YYYY-MM-DD HH24:MI:SS')" || return
-  read -r replayed received is_streaming replay_wait is_paused apply_delay has_target _ last_commit <<END
+  read -r replayed received is_streaming replay_wait is_paused apply_delay has_target standby_sorting _ last_commit <<END
 $said
 END
   [ "$replay_wait" = Timeout:RecoveryRetrieveRetryInterval ] && is_settled=t || is_settled=f

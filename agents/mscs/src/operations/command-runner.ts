@@ -20,7 +20,7 @@ import { Handover } from "./handover.ts";
 import { type OperationStore } from "./operation-store.ts";
 import type { OperationPlan, OperationTools } from "./plan.ts";
 import { buildPlan } from "./plans.ts";
-import { runPlan } from "./run-plan.ts";
+import { type RunContext, runPlan } from "./run-plan.ts";
 import { type AddressProbe, refuseRunningPeer } from "./running-peer.ts";
 
 export interface CommandRequest {
@@ -57,13 +57,22 @@ export type CommandRunner = ReturnType<typeof createCommandRunner>;
 export function createCommandRunner(options: CommandRunnerOptions) {
   const { store, clock, runner, log } = options;
   const handovers = new Map<string, Handover>();
+  /** The latest `online` of each object. It can last until its deadline if the start keeps failing, and `offline` must not wait for that. */
+  const starts = new Map<string, { giveUp: AbortController; finished: Promise<unknown> }>();
+
+  async function giveUpStart(order: PairCommand): Promise<null> {
+    const start = order.verb === "offline" ? starts.get(objectKey(order)) : undefined;
+    start?.giveUp.abort();
+    await start?.finished;
+    return null;
+  }
 
   async function runToCompletion(
     operation: PairOperation,
     plan: OperationPlan,
-    handover: Handover | undefined,
+    own: Pick<RunContext, "handover" | "superseded">,
   ): Promise<PairOperation | null> {
-    const outcome = await runPlan({ ...options, handover }, operation, plan).catch((error: unknown) => ({
+    const outcome = await runPlan({ ...options, ...own }, operation, plan).catch((error: unknown) => ({
       state: "failed" as const,
       message: errorText(error),
     }));
@@ -134,6 +143,7 @@ export function createCommandRunner(options: CommandRunnerOptions) {
       const refusal =
         refusePairCommand({ policy: tools.policy, view: before, order }) ??
         (await refuseRunningPeer(tools.policy, order, options.answers)) ??
+        (await giveUpStart(order)) ??
         refuseIfBusy(store, order, others);
       const startedAt = clock.nowMs();
       const deadlineAt =
@@ -147,15 +157,14 @@ export function createCommandRunner(options: CommandRunnerOptions) {
       }
       const operation: PairOperation = { ...fresh, state: "running", endedAt: null, message: "Starting" };
       await store.put(operation);
-      return {
-        operation,
-        refusal: null,
-        finished: runToCompletion(
-          operation,
-          buildPlan({ tools, command: order, before, deadlineAt }),
-          request.handover,
-        ),
-      };
+      const giveUp = new AbortController();
+      const finished = runToCompletion(operation, buildPlan({ tools, command: order, before, deadlineAt }), {
+        handover: request.handover,
+        superseded: giveUp.signal,
+      });
+      if (order.verb === "online")
+        starts.set(objectKey(order), { giveUp, finished: finished.catch(() => null) });
+      return { operation, refusal: null, finished };
     },
 
     recover,

@@ -31,6 +31,24 @@ it.each([
   expect(it.runner.tools.includes("crm_resource --cleanup --resource sql")).toBe(isForgotten);
 });
 
+it("gives up a start that doesn't end, when the group is taken offline", async () => {
+  await using it = await createHarness();
+  await it.module.apply(nodePolicy(), secrets);
+  const [group] = it.runner.view.groups;
+  const resources = group!.resources.map((item) => ({ ...item, state: "pending" as const }));
+  it.runner.view = { ...it.runner.view, groups: [{ ...group!, state: "pending", resources }] };
+  const order = (verb: string, wait: string) => {
+    const command = { verb, object: { kind: "group", name: "sql" }, to: null, mode: null, deadlineS: 600 };
+    return it.module.command("mscs.order", { id: verb, by: "anna", order: JSON.stringify(command), wait });
+  };
+  expect((await order("online", "false")).data).toMatchObject({ state: "running" });
+  expect((await order("offline", "false")).data).toMatchObject({ state: "running" });
+  expect((await order("online", "true")).data).toMatchObject({
+    state: "failed",
+    message: expect.stringContaining("taken offline"),
+  });
+});
+
 it("uses the existing CIB ID of a resource in an adopted pair", async () => {
   await using it = await createHarness();
   await writeFile(it.paths.corosyncConf, "totem { cluster_name: hand }\n");

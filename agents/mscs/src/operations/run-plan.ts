@@ -23,6 +23,8 @@ export interface RunContext extends WaitContext {
   runner: Pick<PacemakerRunner, "read" | "newestRead">;
   store: OperationStore;
   handover?: Handover | undefined;
+  /** Another command has replaced this one. */
+  superseded?: AbortSignal;
 }
 
 type Outcome = Pick<PairOperation, "state" | "message">;
@@ -75,6 +77,8 @@ async function runStep(context: RunContext, running: RunningStep): Promise<Outco
       else if (!isRetrying(view)) failedPolls = 0;
       if (isFinal || failedPolls >= maxFailedPolls) return { state: "failed", message };
       if (context.isStopped()) return { state: "failed", message };
+      if (context.superseded?.aborted)
+        return { state: "failed", message: `Given up, because it is being taken offline: ${waitingFor}` };
       if (now >= endsAt) return timedOut(running, waitingFor);
       context.store.setMessage(operation.id, waitingFor);
     }

@@ -1,6 +1,7 @@
 /** Reads the status of a database's server, and the state that its connections keep. Each takes one run of psql. */
 import type { DatabaseAnswer, DatabaseStatus } from "@bulkhead/core/mscs";
 import { type ClientSession, RecentClients } from "@bulkhead/core/mscs/database-agent";
+import { listedDatabasesMax } from "@bulkhead/core/mscs/database-text";
 import { expectedDigest } from "../declared/files.ts";
 import { usesCertificateSql } from "../server/certificate.ts";
 import { type PairDatabase, runningLayout } from "../server/database.ts";
@@ -12,8 +13,8 @@ import { sessionsSql } from "./clients.ts";
 const sizeShare = 1 / 500;
 const sizeTimeoutMs = 2000;
 
-const listed =
-  "SELECT oid, datname, datdba FROM pg_database WHERE NOT datistemplate ORDER BY datname LIMIT 100";
+const listed = `SELECT oid, datname, datdba FROM pg_database
+  WHERE NOT datistemplate ORDER BY datname LIMIT ${listedDatabasesMax}`;
 
 // pg_file_settings parses all the files again, so it is read only if something is declared.
 const overridesSql = (names: readonly string[]): string =>

@@ -3,7 +3,7 @@
 import type { Repository } from "@bulkhead/core/fleet";
 import type { NodePolicy } from "@bulkhead/core/plan";
 import type { DatabaseNames } from "../server/database.ts";
-import type { Installation } from "../server/layout.ts";
+import type { Location } from "../server/layout.ts";
 import type { Machine } from "../server/machine.ts";
 
 export interface BackupContext
@@ -11,7 +11,7 @@ export interface BackupContext
   /** The machine's current policy, in which secrets are still references. */
   policy: NodePolicy;
   /** Rejects with the reason if that database has no usable installation on this node. */
-  locate(names: DatabaseNames): Promise<Installation>;
+  locate(names: DatabaseNames): Promise<Location>;
 }
 
 /** The repository of a stanza whose backups this machine takes. */

@@ -1,4 +1,4 @@
-/** Installs pgBackRest, and the PostgreSQL server that a backup machine needs for its restore tests. */
+/** Installs pgBackRest, and the PostgreSQL server that a restore test, a copy or an upgrade needs. */
 
 import { stat } from "node:fs/promises";
 import { join } from "node:path";
@@ -64,10 +64,29 @@ export async function ensurePgBackRest(run: Execute): Promise<string> {
   return version;
 }
 
-export async function installServer(run: Execute, major: string): Promise<string> {
+/** `like` is the version whose extensions the new one gets. */
+export async function installServer(run: Execute, major: string, like?: string): Promise<string> {
   if (!/^\d+$/.test(major)) throw new Error(`${major} is not a major version of PostgreSQL.`);
+  const result = await ensureServer(run, major);
+  // An extension may be unused, or have no package. An upgrade's rehearsal names those that the data needs.
+  for (const name of like === undefined ? [] : await extensionPackagesOf(run, like))
+    await install(run, `postgresql-${major}-${name}`).catch(() => {});
+  return result;
+}
+
+async function extensionPackagesOf(run: Execute, major: string): Promise<string[]> {
+  const { stdout } = await run("dpkg-query", [
+    "-W",
+    "-f",
+    "${db:Status-Abbrev}${Package}\n",
+    `postgresql-${major}-*`,
+  ]);
+  return stdout.match(/(?<=^ii postgresql-\d+-)[\w.+-]+$/gm) ?? [];
+}
+
+async function ensureServer(run: Execute, major: string): Promise<string> {
   if ((await findServer(run, major)) !== null) return `PostgreSQL ${major} is installed.`;
-  const fix = `Add a package repository that has PostgreSQL ${major} to the backup machine, or install that version there.`;
+  const fix = `Add a package repository that has PostgreSQL ${major} to that machine, or install that version there.`;
   await installPackagesOf(run, major).catch((error: unknown) => {
     throw new Error(`PostgreSQL ${major} could not be installed. ${fix} ${errorText(error)}`);
   });

@@ -102,10 +102,12 @@ export const serverQuery: string = `SELECT json_build_object(
 // OIDs below 16384 belong to PostgreSQL itself, language 13 is C, and collation 100 is the database's default.
 const outdatedDefault = `UNION SELECT 100 FROM pg_database
   WHERE datname = current_database() AND datcollversion <> pg_database_collation_actual_version(oid)`;
-const catalogQuery = (hasVersion: boolean): string => `WITH used AS (SELECT * FROM pg_collation
+/** Defines `used` collations, and the `outdated` indexes. `hasVersion`: the database records the version of its default collation. */
+export const withOutdatedIndexes = (hasVersion: boolean): string => `WITH used AS (SELECT * FROM pg_collation
   WHERE oid IN (SELECT refobjid FROM pg_depend WHERE refclassid = 'pg_collation'::regclass AND objid >= 16384)),
 outdated AS (SELECT indexrelid::regclass::text AS name FROM pg_index WHERE indexrelid >= 16384 AND indcollation::oid[] && ARRAY(
-  SELECT oid FROM used WHERE collversion <> pg_collation_actual_version(oid) ${hasVersion ? outdatedDefault : ""}))
+  SELECT oid FROM used WHERE collversion <> pg_collation_actual_version(oid) ${hasVersion ? outdatedDefault : ""}))`;
+const catalogQuery = (hasVersion: boolean): string => `${withOutdatedIndexes(hasVersion)}
 SELECT json_build_object(
   'libraries', ARRAY(SELECT DISTINCT probin FROM pg_proc WHERE oid >= 16384 AND prolang = 13),
   'locales', ARRAY(SELECT DISTINCT unnest(ARRAY[collcollate, collctype]) FROM used WHERE collprovider = 'c'),

@@ -1,7 +1,7 @@
 /** Restores a backup into a directory of its own, and runs a private server there that replays the archive. */
 
 import { mkdtemp, rm } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { historyName, type StoredBackup, settingLines, type Timeline } from "@bulkhead/core/mscs";
@@ -34,6 +34,15 @@ export type Settings = Record<string, string>;
 /** Runs a psql script in a database, and resolves with its rows. */
 export type Query = (database: string, script: string) => Promise<string>;
 
+export async function databasesIn(query: Query): Promise<string[]> {
+  const list = "SELECT json_agg(datname) FROM pg_database WHERE datallowconn AND datconnlimit <> -2;";
+  return JSON.parse(await query("postgres", list)) as string[];
+}
+
+/** Nobody would finish them in a private copy, and they hold locks. */
+export const rollBackPrepared =
+  "SELECT format('ROLLBACK PREPARED %L', gid) FROM pg_prepared_xacts WHERE database = current_database() \\gexec";
+
 export const dataOf = ({ directory }: Pick<ReplayCopy, "directory">): string => join(directory, "data");
 
 /** The admin's ALTER SYSTEM settings, which would override those of the private server. */
@@ -43,6 +52,9 @@ export const savedOverridesOf = ({ directory }: ReplayCopy): string =>
 function privateOptions(copy: ReplayCopy): string[] {
   return [...pgBackRestOptions(copy), `--lock-path=${copy.directory}/lock`];
 }
+
+/** At least four, because each process also waits for the repository and the disk. */
+const restoreProcesses = Math.min(Math.max(availableParallelism(), 4), 16);
 
 /** pgBackRest verifies the checksum of every file. */
 export async function restoreFiles(copy: ReplayCopy, backup: StoredBackup): Promise<void> {
@@ -60,7 +72,7 @@ export async function restoreFiles(copy: ReplayCopy, backup: StoredBackup): Prom
       // The private server has its own target.
       "--target-timeline=current",
       `--tablespace-map-all=${directory}/tablespaces`,
-      "--process-max=2",
+      `--process-max=${restoreProcesses}`,
       "restore",
     ],
     untimed,
@@ -98,7 +110,8 @@ const recordedSettings = {
   max_locks_per_transaction: "max_locks_per_xact",
 };
 
-async function configure(copy: ReplayCopy, sockets: string, own: Settings): Promise<string> {
+/** Resolves with the file. */
+export async function configure(copy: ReplayCopy, sockets: string, own: Settings): Promise<string> {
   const control = await controlOf(copy);
   const fetch = shellWords(fetchCommand(copy));
   const twoSegmentsMb = (2 * Number(control("Bytes per WAL segment"))) / 2 ** 20;

@@ -7,17 +7,19 @@ import {
   chooseRestore,
   expectedBytes,
   findEnd,
+  majorAt,
   pgBackRestOptionsFor,
   type RestoreChoice,
   type RestoreRequest,
 } from "@bulkhead/core/mscs/database-agent";
+import type { Execute } from "@bulkhead/runtime";
 import type { BackupContext } from "../backups/context.ts";
 import { writeMark } from "../backups/mark.ts";
 import { askPgBackRest, exists, readControl, type Stanza } from "../backups/programs.ts";
-import { type ArchiveCache, Repository } from "../backups/repository.ts";
+import { type ArchiveCache, Repository, readStanza } from "../backups/repository.ts";
 import { checkRoom, sizeOfData } from "../backups/room.ts";
 import type { Installation } from "../server/layout.ts";
-import { queryLocally } from "../server/psql.ts";
+import { type LocalServer, queryLocally } from "../server/psql.ts";
 import { stagingOf } from "./staging.ts";
 
 /** The WAL can continue for hours without a commit, and an admin is waiting for the plan. */
@@ -60,6 +62,15 @@ const dependentsSql = `SELECT json_build_object(
     FROM pg_subscription JOIN pg_database d ON d.oid = subdbid ORDER BY subname LIMIT 100))`;
 
 type Plan = DatabaseAnswer<"planRestore">;
+type Dependents = Pick<Plan, "slots" | "subscriptions">;
+
+/** A restore must also work while the server is down. */
+export function readDependents(run: Execute, server: LocalServer): Promise<Dependents> {
+  return queryLocally<Dependents>(run, server, dependentsSql).catch(() => ({
+    slots: null,
+    subscriptions: null,
+  }));
+}
 
 export async function planRestore(
   host: BackupContext,
@@ -73,6 +84,12 @@ export async function planRestore(
   const archiveMore = async (systemId: string): Promise<boolean> =>
     (await readControl(run, programs, data))("Database system identifier") === systemId &&
     (await writeMark(host, place, installation)).isArchived;
+  const stored = request.at === null ? [] : await readStanza(stanza);
+  const then = majorAt(stored, request.at);
+  if (then !== major && majorAt(stored, null) === major)
+    throw new Error(
+      `The database had PostgreSQL ${then} at that time. Start it with bulkhead database copy, and bring its data back with bulkhead database recover.`,
+    );
   const choice = await choose(repository, { ...request, major }, (id) => archiveMore(id).catch(() => false));
   const [backup] = choice.backups;
   if (backup === undefined) throw new Error("No backup leads to that time.");
@@ -87,12 +104,7 @@ export async function planRestore(
     return null;
   });
   const server = { programs, port: place.port, socketDirectory: paths.sockets };
-  // A restore must also work while the server is down.
-  const dependents = await queryLocally<Pick<Plan, "slots" | "subscriptions">>(
-    run,
-    server,
-    dependentsSql,
-  ).catch(() => ({ slots: null, subscriptions: null }));
+  const dependents = await readDependents(run, server);
   return {
     backup: backup.label,
     backupAt: backup.finishedAt,

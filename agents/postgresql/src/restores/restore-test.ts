@@ -1,19 +1,20 @@
 /** Proves a backup: restores it, replays the archive to the primary's mark, and reads every page. */
-import { join } from "node:path";
 import { assert, errorText, render } from "@bulkhead/core/fleet";
 import type { Mark, StoredBackup } from "@bulkhead/core/mscs";
 import { backupToTest } from "@bulkhead/core/mscs/database-agent";
-import { asOwner, emptyDirectory, type Progress, type Stanza } from "../backups/programs.ts";
+import { emptyDirectory, type Progress, type Stanza } from "../backups/programs.ts";
 import { readStanza } from "../backups/repository.ts";
 import { checkRoom, whileRoom } from "../backups/room.ts";
-import { asPostgres } from "../server/access.ts";
 import { findServer } from "../server/programs.ts";
+import { provideLocales } from "./locales.ts";
 import {
+  databasesIn,
   promoteAt,
   provideHistory,
   type Query,
   type ReplayCopy,
   restoreFiles,
+  rollBackPrepared,
   roomForPrepared,
 } from "./replay.ts";
 
@@ -77,37 +78,11 @@ async function checkBackup(
   });
 }
 
-/** A database refuses connections without its locale. Resolves with the environment in which the server finds all of them. */
-async function provideLocales({ run, directory }: ReplayCopy, locales: readonly string[]): Promise<string[]> {
-  const named = locales.filter((name) => !/^(C|POSIX|C\.utf-?8)$/i.test(name));
-  const normalized = (name: string): string => name.toLowerCase().replaceAll("-", "");
-  const present = (await asOwner(run, ["locale", "-a"])).split("\n").map(normalized);
-  if (named.every((name) => present.includes(normalized(name)))) return [];
-  const path = join(directory, "locales");
-  await asOwner(run, ["mkdir", path]);
-  // With LOCPATH, glibc ignores the system's archive of locales. So those that it has are built too.
-  for (const name of named) {
-    const [, language, charset, modifier = ""] = /^(\w+)(?:\.([\w-]+))?(@\w+)?$/.exec(name) ?? [];
-    const charmap = (charset ?? (modifier === "@euro" ? "ISO-8859-15" : "ISO-8859-1"))
-      .toUpperCase()
-      .replace(/^(UTF|EUC)(?!-)/, "$1-")
-      .replace(/^ISO-?8859-?/, "ISO-8859-");
-    const args = ["-i", `${language}${modifier}`, "-f", charmap, join(path, name)];
-    const built =
-      language === undefined ? null : await asPostgres(run)("localedef", args, { timeoutMs: 300_000 });
-    if (built?.code !== 0)
-      throw new Error(
-        `The database needs the locale ${name}, which the backup machine lacks and cannot build. Install it there.`,
-      );
-  }
-  return [`LOCPATH=${path}:/usr/lib/locale`];
-}
-
 /**
  * Temporary functions work whether and wherever the database has these extensions. Reading a page verifies its header and checksum. An
  * extension's own access method is skipped, because the backup machine may lack its library.
  */
-const readPages = `SELECT format('ROLLBACK PREPARED %L', gid) FROM pg_prepared_xacts WHERE database = current_database() \\gexec
+const readPages = `${rollBackPrepared}
 CREATE FUNCTION pg_temp.prewarm(regclass, text, text, int8, int8) RETURNS int8 AS '$libdir/pg_prewarm', 'pg_prewarm' LANGUAGE c;
 CREATE TEMPORARY VIEW stored AS SELECT oid, relkind FROM pg_class
   WHERE relkind IN ('r', 'm', 't', 'i', 'S') AND relpersistence = 'p' AND relam < 16384;
@@ -122,9 +97,8 @@ SELECT format('%s, block %s: %s', oid::regclass, block, msg)
 
 /** Resolves with the number of pages. */
 async function checkDatabases(query: Query, major: number): Promise<number> {
-  const list = "SELECT json_agg(datname) FROM pg_database WHERE datallowconn AND datconnlimit <> -2;";
   let total = 0;
-  for (const database of JSON.parse(await query("postgres", list)) as string[]) {
+  for (const database of await databasesIn(query)) {
     const output = await query(database, readPages + (major >= 14 ? verifyRows : "")).catch(
       (error: unknown) => {
         throw new Error(`The restored database ${database} cannot be read completely. ${errorText(error)}`);

@@ -55,6 +55,7 @@ import {
   type ReplayCopy,
   replayTo,
   restoreFiles,
+  roomForPrepared,
   type Settings,
   savedOverridesOf,
   walOf,
@@ -76,7 +77,7 @@ interface Prepared {
   bytes: number;
 }
 
-const copyOf = (stanza: Stanza, { data, programs, major }: Installation): ReplayCopy => ({
+export const copyOf = (stanza: Stanza, { data, programs, major }: Installation): ReplayCopy => ({
   ...stanza,
   directory: stagingOf(data),
   programs,
@@ -273,6 +274,21 @@ async function promote(copy: ReplayCopy, data: string, prepared: Prepared): Prom
     );
   }
   return notes;
+}
+
+/** Ends the recovery of a prepared restore that will never be production's, and calls `use`. Resolves with what the admin must know. */
+export async function openRestore(
+  copy: ReplayCopy,
+  data: string,
+  use: (query: Query) => Promise<void>,
+): Promise<string> {
+  const prepared = JSON.parse(await asOwner(copy.run, ["cat", preparedFile(data)])) as Prepared;
+  const settings = { ...roomForPrepared, ...settingsOf(prepared.target), archive_mode: "off", fsync: "off" };
+  return promoteAt(copy, settings, async (query) => {
+    const notes = await checkStagedCopy(query, prepared);
+    await use(query);
+    return notes;
+  });
 }
 
 export async function finishRestore(

@@ -2,14 +2,26 @@
 
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { MscsPolicy } from "@bulkhead/core/mscs";
+import { type MscsPolicy, postgresResources, resourceId } from "@bulkhead/core/mscs";
 import type { CommandResult } from "@bulkhead/protocol";
-import { execute } from "@bulkhead/runtime";
-import { layoutsOf } from "./layout.ts";
+import { execute, readTextOrEmpty } from "@bulkhead/runtime";
+import { layoutsOf, stateDirectoryOf } from "./layout.ts";
 import { queryOrNull } from "./psql.ts";
 
 /** One session waits for the promotion, because a process per poll would slow it down. It is short, because its snapshot can delay the replay. */
 const promotion = `(SELECT true FROM generate_series(1, 50) WHERE pg_sleep(0.01) IS NOT NULL AND NOT pg_is_in_recovery() LIMIT 1)`;
+
+/** A new primary turns clients away while it rebuilds indexes (sort-order.sh of the resource agent). */
+async function isAnyClosed(policy: MscsPolicy, groupName: string): Promise<boolean> {
+  const files = postgresResources(policy)
+    .filter(({ group }) => group.name === groupName)
+    .map(
+      ({ resource }) => `${stateDirectoryOf(resourceId(groupName, resource.name, policy.engine))}/admission`,
+    );
+  return (await Promise.all(files.map((file) => readTextOrEmpty(file)))).some((text) =>
+    text.startsWith("closed"),
+  );
+}
 
 /** With `isRestart`, the server that runs now doesn't count. */
 export async function awaitWrites(
@@ -25,7 +37,8 @@ export async function awaitWrites(
     for (; performance.now() < endsAt; await sleep(sinceS > 0 ? 100 : 20))
       if (
         existsSync(`${layout.socketDirectory}/.s.PGSQL.${layout.port}`) &&
-        (await queryOrNull(execute, layout, ["postgres", sql]))
+        (await queryOrNull(execute, layout, ["postgres", sql])) &&
+        !(await isAnyClosed(policy, group))
       )
         return true;
     return false;

@@ -5,8 +5,11 @@ import { join } from "node:path";
 import type { DatabaseTask, TaskState } from "@bulkhead/core/mscs";
 import { readOrNull, replaceFile } from "@bulkhead/runtime";
 import type { BackupPlace } from "../backups/back-up.ts";
+import type { CopyPlace } from "../copies/prepare-copy.ts";
 import type { Installation } from "../server/layout.ts";
 import type { MachinePaths } from "../server/machine.ts";
+import type { LocalServer } from "../server/psql.ts";
+import type { UpgradePlace } from "../upgrades/upgrade-place.ts";
 
 const keptMs = 30 * 86_400_000;
 
@@ -21,6 +24,12 @@ export interface TaskPlace {
   needsNetwork: boolean;
   /** Only for a backup. */
   backup?: BackupPlace;
+  copy?: CopyPlace;
+  upgrade?: UpgradePlace;
+  /** The node's running server, for a task that queries it. */
+  server?: LocalServer;
+  /** The copy that a recovery reads. */
+  source?: { host: string; password: string };
 }
 
 export interface TaskRecord extends TaskPlace, TaskState {

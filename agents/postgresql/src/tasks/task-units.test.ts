@@ -23,7 +23,8 @@ function createNode(): { unit: { description: string | null; starts: number }; c
     log: silentLogger,
     paths: defaultPaths,
     policy: { service: "none" } as BackupContext["policy"],
-    locate: () => Promise.resolve({ data: join(stateDir, "main"), programs: "/usr/bin", major: "15" }),
+    locate: () =>
+      Promise.resolve({ data: join(stateDir, "main"), config: "", programs: "/usr/bin", major: "15" }),
     run(program, args) {
       if (program === "systemd-run") {
         unit.starts += 1;

@@ -10,13 +10,12 @@ import {
   startTask,
   stopTaskUnit,
   type TransientUnit,
+  unitPath,
   unsandboxed,
 } from "@bulkhead/runtime";
-import { backupPlaceOf } from "../backups/back-up.ts";
-import { type BackupContext, repositoryOfGroup, repositoryOfStanza } from "../backups/context.ts";
+import type { BackupContext } from "../backups/context.ts";
 import { emptyDirectory, outputOf } from "../backups/programs.ts";
-import { readSchedules } from "../backups/setup.ts";
-import { stagingOf } from "../restores/staging.ts";
+import { placeOf } from "./task-places.ts";
 import {
   readRecord,
   removeOldRecords,
@@ -27,29 +26,6 @@ import {
 } from "./task-records.ts";
 
 const maxAttempts = 3;
-
-async function placeOf(host: BackupContext, task: DatabaseTask): Promise<TaskPlace> {
-  const plain = { stanza: "", installation: null, directory: null, needsNetwork: true };
-  if (task.kind === "install-server") return { ...plain, unit: "bulkhead-task-install.service" };
-  if (task.kind === "back-up" || task.kind === "test-restore") {
-    const repository = repositoryOfStanza(host, task.stanza);
-    const { stanza, s3, directory } = repository;
-    const place = { ...plain, stanza, unit: `bulkhead-task-stanza-${stanza}.service` };
-    if (task.kind === "test-restore") {
-      const scratch = join(s3 ? host.paths.work : directory, `restore-test-${stanza}`);
-      return { ...place, directory: scratch, needsNetwork: s3 !== null };
-    }
-    if (!(await readSchedules(host)).has(stanza))
-      throw new Error(`${host.node} doesn't know the data directory of ${stanza} yet.`);
-    return { ...place, backup: backupPlaceOf(host, repository) };
-  }
-  const { data, programs, major } = await host.locate(task);
-  const unit = `bulkhead-task-data-${`${task.group}.${task.resource}`.replaceAll(/[^\w.-]/g, "_")}.service`;
-  const place = { ...plain, unit, installation: { data, programs, major } };
-  if (task.kind === "replace-data" || task.kind === "discard-restore") return place;
-  // Without a sandbox, a replayed CREATE TABLESPACE would write into production's directory.
-  return { ...place, stanza: repositoryOfGroup(host, task.group).stanza, directory: stagingOf(data) };
-}
 
 function supervised(host: BackupContext, id: string, { unit }: TaskPlace): SupervisedTask<TaskRecord> {
   const files = join(tasksDirectory(host.stateDir), id);
@@ -65,9 +41,10 @@ function supervised(host: BackupContext, id: string, { unit }: TaskPlace): Super
 export async function superviseTask(
   host: BackupContext,
   { id, task }: { id: string; task: DatabaseTask },
+  password?: string,
 ): Promise<TaskState> {
   const files = join(tasksDirectory(host.stateDir), id);
-  const known = (await readRecord(files)) ?? (await createRecord(host, files, task));
+  const known = (await readRecord(files)) ?? (await createRecord(host, files, { task, password }));
   if (known.task.kind !== task.kind) throw new Error(`The task ${id} is of another kind.`);
   const unit = supervised(host, id, known);
   const { occupant, record: current } = await observeTask(unit);
@@ -91,8 +68,12 @@ export async function superviseTask(
   return { state, message };
 }
 
-async function createRecord(host: BackupContext, files: string, task: DatabaseTask): Promise<TaskRecord> {
-  const place = await placeOf(host, task);
+async function createRecord(
+  host: BackupContext,
+  files: string,
+  { task, password }: { task: DatabaseTask; password: string | undefined },
+): Promise<TaskRecord> {
+  const place = await placeOf(host, task, password);
   const record: TaskRecord = {
     ...place,
     task,
@@ -124,7 +105,7 @@ async function prepareUnit(host: BackupContext, files: string, record: TaskRecor
       "PrivateTmp=yes",
       "NoNewPrivileges=yes",
       // Only root can write the record, and the restored server runs as postgres.
-      ...[directory, files].map((path) => `ReadWritePaths="${path.replaceAll(/["\\]/g, "\\$&")}"`),
+      ...[directory, files].map((path) => `ReadWritePaths=${unitPath(path)}`),
       `InaccessiblePaths=-${host.paths.sockets}`,
       ...(needsNetwork ? [] : ["PrivateNetwork=yes"]),
     );

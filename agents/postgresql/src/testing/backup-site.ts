@@ -88,7 +88,8 @@ export class Machine {
       taskProgram: fileURLToPath(new URL("../tasks/task-program.ts", import.meta.url)),
       policy: { service: "none" } as NodePolicy,
       log: silentLogger,
-      locate: () => Promise.resolve({ data: this.data, programs, major }),
+      locate: () =>
+        Promise.resolve({ data: this.data, config: join(this.data, "postgresql.conf"), programs, major }),
       run: this.#run,
       paths,
     };

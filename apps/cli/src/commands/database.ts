@@ -1,14 +1,16 @@
-/** `bulkhead database`: users, sessions, backups, restores and cutovers of a replicated PostgreSQL. */
+/** `bulkhead database`: users, sessions, backups, restores, copies, upgrades and cutovers of a replicated PostgreSQL. */
 
 import { parseTimeSpan } from "@bulkhead/core/audit";
-import { type Command, InvalidArgumentError } from "commander";
+import { copyHours, recoveredName } from "@bulkhead/core/mscs/database-text";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import { countParser } from "../option-values.ts";
 import { print } from "../output.ts";
 import type { Session } from "../session.ts";
 import { writeLine } from "../terminal.ts";
 import type { BackupOptions } from "./database/backup.ts";
+import type { CopyOptions } from "./database/copy.ts";
 import { createDatabase } from "./database/create.ts";
-import { findDatabase, targetOf } from "./database/find.ts";
+import { findDatabase, findGroup, targetOf } from "./database/find.ts";
 import type { FollowOptions } from "./database/follow.ts";
 import { askUnless, reportJob } from "./database/job.ts";
 import { cutOver, restore } from "./database/recover.ts";
@@ -23,7 +25,7 @@ export function addDatabase(program: Command, session: Session): void {
   const database = program
     .command("database")
     .description(
-      "manage the users and sessions of a replicated PostgreSQL, back it up, restore it, or move in",
+      "manage the users and sessions of a replicated PostgreSQL, back it up, restore or upgrade it, or move in",
     );
   const verb: AddVerb = (name, description) =>
     database.command(name).description(description).argument("<service>", "a group, such as sql or data/sql");
@@ -53,8 +55,16 @@ export function addDatabase(program: Command, session: Session): void {
       await askUnless(yes);
       await reportJob(session, await session.api().databases.enableChecksums.mutate(target));
     });
+  verb("upgrade", "upgrade PostgreSQL to a new major version, after a rehearsal on a copy")
+    .requiredOption("--to <version>", "the major version, such as 17", countParser(99))
+    .option("--yes", skipQuestion, false)
+    .action(async (service: string, { to, yes }: { to: number; yes: boolean }) => {
+      const { upgrade } = await import("./database/upgrade.ts");
+      await upgrade(session, service, { version: to, yes });
+    });
   addActivity(verb, session);
   addBackups(verb, session);
+  addCopies(verb, session);
   addMoveIn(verb, session);
 }
 
@@ -118,6 +128,36 @@ function addBackups(verb: AddVerb, session: Session): void {
           yes,
         }),
     );
+}
+
+function addCopies(verb: AddVerb, session: Session): void {
+  verb("copy", "start a copy of the database on the backup machine, and print its connection string")
+    .option(
+      "--to <time>",
+      `local time, such as ${pointExamples} (default: show the running copy)`,
+      parsePoint,
+    )
+    .option(
+      "--hours <hours>",
+      `remove it after this time (default: ${copyHours.usual})`,
+      countParser(copyHours.max),
+    )
+    .addOption(new Option("--remove", "remove the running copy now").conflicts(["to", "hours"]))
+    .option("--yes", skipQuestion, false)
+    .action(async (service: string, options: CopyOptions) => {
+      const { copy } = await import("./database/copy.ts");
+      await copy(session, service, options);
+    });
+  verb("recover", "bring a table or a database from the copy into production, under a new name")
+    .argument("<database>", "the database in the copy")
+    .argument("[table]", "only this table, such as orders or sales.orders")
+    .option("--as <name>", "its name in production, which must be free (default: NAME_recovered)")
+    .action(async (...words: [string, string, string | undefined, { as?: string }]) => {
+      const [service, database, table, { as }] = words;
+      const wanted = { database, table: table ?? null, as: as ?? recoveredName(database, table ?? null) };
+      const target = await findGroup(session, service);
+      await reportJob(session, await session.api().databases.recover.mutate({ ...target, ...wanted }));
+    });
 }
 
 function addMoveIn(verb: AddVerb, session: Session): void {

@@ -64,7 +64,13 @@ function queryColumn<Row extends { query: string | null }>(rows: readonly Row[])
 }
 
 const statementColumns: Column<CostlyStatement>[] = [
-  { header: "Share", align: "right", value: ({ share }) => share, cell: ({ share }) => percent(share, 1) },
+  {
+    header: "Share",
+    align: "right",
+    className: "whitespace-nowrap",
+    value: ({ share }) => share,
+    cell: ({ share }) => percent(share, 1),
+  },
   {
     header: "Total",
     align: "right",
@@ -115,7 +121,7 @@ function Activity({ activity, onChoose }: ActivityProps): ReactNode {
     </div>
   );
   const columns: Column<DatabaseSession>[] = [
-    { header: "Process", className: "font-medium", value: ({ pid }) => pid },
+    { header: "Process", className: "font-medium", value: ({ pid }) => pid, cell: ({ pid }) => pid },
     { header: "User", value: ({ user }) => user },
     { header: "Database", value: ({ database }) => database },
     {

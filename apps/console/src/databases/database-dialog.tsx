@@ -4,11 +4,13 @@ import { serviceId } from "@bulkhead/core/fleet";
 import { Dialog } from "@bulkhead/ui/dialog.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { type ReactNode, useState } from "react";
+import { CopyForm, RecoverForm } from "./copy-forms.tsx";
 import { CreateForm } from "./create-form.tsx";
 import { CutOverForm, DatabaseJobForm } from "./job-form.tsx";
 import { KeepOpenContext } from "./new-login.tsx";
 import { PasswordForm } from "./password-form.tsx";
 import { RestoreForm } from "./restore-form.tsx";
+import { UpgradeForm } from "./upgrade-form.tsx";
 
 const titles = {
   create: "Create a database in",
@@ -18,6 +20,9 @@ const titles = {
   restart: "Restart",
   enableChecksums: "Enable checksums for",
   restore: "Restore",
+  upgrade: "Upgrade",
+  copy: "Start a copy of",
+  recover: "Recover data in",
   follow: "Copy the source of",
   cutOver: "Cut over to",
 };
@@ -61,5 +66,8 @@ function Form({ verb, ...props }: DatabaseDialogProps): ReactNode {
   if (verb === "create") return <CreateForm {...props} />;
   if (verb === "changePassword") return <PasswordForm {...props} />;
   if (verb === "restore") return <RestoreForm {...props} />;
+  if (verb === "upgrade") return <UpgradeForm {...props} />;
+  if (verb === "copy") return <CopyForm {...props} />;
+  if (verb === "recover") return <RecoverForm {...props} />;
   return verb === "cutOver" ? <CutOverForm {...props} /> : <DatabaseJobForm verb={verb} {...props} />;
 }

@@ -1,11 +1,10 @@
 /** A replicated database on its service's page: the server, its databases, its activity, its source and its backups. */
 import type { DatabaseBackupView, DatabaseTarget, DatabaseView } from "@bulkhead/api";
 import type { MscsCluster } from "@bulkhead/api/conditions";
-import { bytes, duration } from "@bulkhead/core/format";
+import { duration } from "@bulkhead/core/format";
 import { sourceName } from "@bulkhead/core/mscs";
 import type { Service } from "@bulkhead/core/services";
 import { CopyValue } from "@bulkhead/ui/copy.tsx";
-import { type Column, DataTable } from "@bulkhead/ui/data-table.tsx";
 import { Notice } from "@bulkhead/ui/notice.tsx";
 import { LoadingSkeleton, Section, SummaryList } from "@bulkhead/ui/page.tsx";
 import { State } from "@bulkhead/ui/state.tsx";
@@ -20,8 +19,10 @@ import { ReplicationSummary } from "../mscs/groups/replication-summary.tsx";
 import { databaseFormPath, patchPath } from "../paths.ts";
 import { TextLink } from "../text-link.tsx";
 import { ActivitySection } from "./activity-section.tsx";
+import { CopySection } from "./copy-section.tsx";
 import { DatabaseDialog, type DatabaseVerb } from "./database-dialog.tsx";
-import { databaseFacts, databaseOf, followingLabels, followingLag, statusOf } from "./database-model.ts";
+import { DatabaseList } from "./database-list.tsx";
+import { databaseFacts, databaseOf, followingLabels, followingLag } from "./database-model.ts";
 import { RestorableTimes } from "./restorable-times.tsx";
 
 const refreshMs = 5_000;
@@ -52,6 +53,9 @@ export function DatabaseSections({ pair, service }: { pair: MscsCluster; service
       <ActionButton needs="deploy" size="sm" blockedBy={readOnly} onClick={() => setVerb("changePassword")}>
         Change password
       </ActionButton>
+      <ActionButton needs="deploy" size="sm" blockedBy={readOnly} onClick={() => setVerb("upgrade")}>
+        Upgrade
+      </ActionButton>
       {source ? null : (
         <ActionLink needs="deploy" size="sm" href={databaseFormPath(target, "source")}>
           Follow a source
@@ -71,6 +75,7 @@ export function DatabaseSections({ pair, service }: { pair: MscsCluster; service
       {isFollowing ? null : <ActivitySection target={target} />}
       {view && source ? <Source {...part} name={sourceName(source)} following={view.following} /> : null}
       {view ? <Backups {...part} backup={view.backup} isFollowing={isFollowing} /> : null}
+      {view?.backup && !isFollowing ? <CopySection {...part} /> : null}
       {verb ? <DatabaseDialog verb={verb} target={target} onClose={() => setVerb(null)} /> : null}
     </>
   );
@@ -80,24 +85,8 @@ function Buttons({ children }: { children: ReactNode }): ReactNode {
   return <div className="flex flex-wrap gap-2">{children}</div>;
 }
 
-type Connection = DatabaseView["connections"][number];
-
 function Server({ view }: { view: DatabaseView }): ReactNode {
   const facts = databaseFacts(view);
-  const sizeOf = ({ database }: Connection): number | null =>
-    statusOf(view)?.databases.find(({ name }) => name === database)?.bytes ?? null;
-  const columns: Column<Connection>[] = [
-    { header: "Database", className: "font-medium", value: ({ database }) => database },
-    { header: "Owner", value: ({ user }) => user },
-    {
-      header: "Size",
-      align: "right",
-      className: "whitespace-nowrap",
-      value: sizeOf,
-      cell: (one) => bytes(sizeOf(one)),
-    },
-    { header: "Connection string", value: ({ uri }) => uri, cell: ({ uri }) => <CopyValue value={uri} /> },
-  ];
   return (
     <>
       {facts.length > 0 ? <SummaryList items={facts} /> : null}
@@ -111,14 +100,7 @@ function Server({ view }: { view: DatabaseView }): ReactNode {
           />
         ),
       )}
-      {view.connections.length > 0 ? (
-        <DataTable
-          label="Databases"
-          columns={columns}
-          rows={view.connections}
-          rowKey={({ database }) => database}
-        />
-      ) : null}
+      <DatabaseList view={view} />
     </>
   );
 }

@@ -28,6 +28,16 @@ export function StartedJob({ id, target, onClose }: DatabaseFormProps & { id: st
   );
 }
 
+export function Consequences({ texts }: { texts: readonly string[] }): ReactNode {
+  return (
+    <ul aria-label="Consequences" className="grid list-disc gap-1 pl-6.5 wrap-anywhere">
+      {texts.map((text) => (
+        <li key={text}>{text}</li>
+      ))}
+    </ul>
+  );
+}
+
 const jobs = {
   backUp: {
     button: "Back up now",

@@ -1,7 +1,7 @@
 /** The fake agents' reports, when healthy and under each fault. */
 import type { ClusterView, FailoverRecord, GroupView } from "@bulkhead/core/mscs";
 import { sampleGroupView, sampleResourceView } from "@bulkhead/core/mscs/testing/sample";
-import { BUCKET_COUNT } from "@bulkhead/core/wlbs";
+import { BUCKET_COUNT, settingsId } from "@bulkhead/core/wlbs";
 import type { StatusReport } from "@bulkhead/protocol";
 import type { FakeAgent } from "./fake-agent.ts";
 import { memberView, mscsStatus, ruleView, wlbsStatus } from "./statuses.ts";
@@ -150,6 +150,34 @@ export function failOnWrongProbe(agent: FakeAgent): void {
     if (isWrong !== wasWrong) agent.status = hostStatus(agent.name, { refusing: isWrong ? hosts : [] });
     wasWrong = isWrong;
   };
+}
+
+/** Makes the hosts obey a rolling restart of their application. */
+export function obeyRestarts(agents: readonly FakeAgent[]): void {
+  const team = agents.filter(({ name }) => hosts.includes(name));
+  const report = (fault: Fault): void => {
+    for (const host of team) host.status = hostStatus(host.name, fault);
+  };
+  for (const agent of team) {
+    const { answer } = agent;
+    const restarts = new Set<string | undefined>();
+    agent.answer = (command) => {
+      const { verb, args } = command;
+      if (verb === "wlbs.drainstop" || verb === "wlbs.stop") report({ stopped: agent.name });
+      if (verb === "wlbs.start") report({});
+      if (verb === "patch.release") {
+        const policy = agent.bundles.at(-1)?.policy;
+        const id = policy?.service === "wlbs" && settingsId(policy.wlbs.application);
+        if (id) agent.machine.settingsId = id;
+        agent.reportInventory();
+        restarts.add(args["id"]);
+      }
+      if (verb !== "patch.status") return answer(command);
+      const state = restarts.has(args["id"]) ? "done" : "absent";
+      const data = { bootId: "1", state, failure: null, reboot: { state: "required" }, output: "" };
+      return { code: "ok", message: "", data };
+    };
+  }
 }
 
 /** Replaces the previous fault. Any other name, such as "none", makes the fleet healthy. */

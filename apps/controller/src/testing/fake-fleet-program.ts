@@ -1,7 +1,7 @@
 /**
  * Enrolls fake agents in the controller at BULKHEAD_URL, and deploys the lab's fleet file to them, for browser tests without a lab.
  * It then prints one line, and exits when its input closes. A request for `/FAULT` on `fake-fleet.sock` makes them report that fault,
- * and `/replicated` gives the pair a replicated database.
+ * and `/replicated` gives the pair a replicated database. After `/source-differs` and `/source-matches`, that is what its nodes find.
  */
 
 import { once } from "node:events";
@@ -9,11 +9,12 @@ import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import type { MachineReport } from "@bulkhead/core/doctor";
-import type { Prediction } from "@bulkhead/core/mscs";
+import type { DatabaseRequest, Prediction } from "@bulkhead/core/mscs";
+import type { PublishedFinding } from "@bulkhead/core/problems";
 import type { Visit } from "@bulkhead/core/proposal";
 import { FakePair } from "../features/postgresql/testing/fake-pair.ts";
 import { FakeAgent } from "./fake-agent.ts";
-import { failOnWrongProbe, reportFault } from "./fake-faults.ts";
+import { failOnWrongProbe, obeyRestarts, reportFault } from "./fake-faults.ts";
 import { addressOf, nodeNames } from "./fleet-file.ts";
 import { giveJournal } from "./journal.ts";
 import { must } from "./rig.ts";
@@ -112,7 +113,6 @@ async function deploy(yaml: string): Promise<void> {
 
 /** Replaces the pair's groups with a replicated database that has a backup, for the rest of the run. */
 async function replicate(): Promise<void> {
-  const nodes = agents.filter(({ name }) => name.startsWith("db-"));
   new FakePair(nodes).backupAt = Date.parse("2026-02-28T02:30:00Z");
   await post("secrets.set", { name: "backup-key", cluster: "data", value: "a key for fake backups only" });
   await deploy(`${yaml.slice(0, yaml.indexOf("    groups:"))}    groups:
@@ -124,7 +124,27 @@ async function replicate(): Promise<void> {
 `);
 }
 
+function compareAs(findings: PublishedFinding[]): void {
+  for (const agent of nodes) {
+    const { answer } = agent;
+    agent.answer = (command) =>
+      command.verb === "node.database" &&
+      (JSON.parse(command.args["request"] ?? "") as DatabaseRequest).ask === "compare"
+        ? { code: "ok", message: "", data: { findings, settings: {}, clients: null } }
+        : answer(command);
+  }
+}
+
+async function stage(name: string): Promise<void> {
+  const difference = { isError: true, message: "The source has a tablespace.", fix: "Move its tables." };
+  if (name === "replicated") await replicate();
+  else if (name.startsWith("source-")) compareAs(name === "source-differs" ? [difference] : []);
+  else await reportFault(agents, name);
+}
+
 const agents = await Promise.all(nodeNames.map(enroll));
+const nodes = agents.filter(({ name }) => name.startsWith("db-"));
+obeyRestarts(agents);
 await reportFault(agents, "none");
 const yaml = readFileSync(join(import.meta.dirname, "../../../lab/fleet.yaml"), "utf8");
 await deploy(yaml);
@@ -135,7 +155,7 @@ await waitFor(() =>
   ),
 );
 const control = createServer(({ url = "" }, response) => {
-  void (url === "/replicated" ? replicate() : reportFault(agents, url.slice(1))).then(() => response.end());
+  void stage(url.slice(1)).then(() => response.end());
 });
 await once(control.listen(join(data, "fake-fleet.sock")), "listening");
 console.log("deployed");

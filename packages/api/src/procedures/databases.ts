@@ -1,5 +1,6 @@
 /** `databases.*`: a pair's replicated PostgreSQL. Follow and cancel its jobs with `jobs.*`. */
 import { databaseNameHint, databaseNamePattern } from "@bulkhead/core/mscs";
+import { copyHours } from "@bulkhead/core/mscs/database-text";
 import { may } from "@bulkhead/core/people";
 import * as z from "zod";
 import { lineInput, nameInput } from "../inputs.ts";
@@ -28,6 +29,13 @@ const session = target.extend({
 });
 
 const databaseName = z.string().regex(databaseNamePattern, databaseNameHint);
+
+/** PostgreSQL would cut a longer name short. */
+const newName = lineInput(63).refine(
+  (name) => Buffer.byteLength(name) <= 63,
+  "Use a name of at most 63 bytes",
+);
+const upgrade = target.extend({ version: z.number().int().min(14).max(99) });
 
 export const databases = router({
   /** The servers, connection strings and backups. Null for a group without a replicated PostgreSQL. */
@@ -105,6 +113,48 @@ export const databases = router({
   restore: needs("deploy", "pair")
     .input(restorePoint.extend({ confirm: lineInput(300) }))
     .mutation(async ({ ctx, input }) => jobOf(ctx, unwrap(await ctx.databaseJobs.restore(ctx.actor, input)))),
+
+  /** The database's copy on the backup machine, without its password. */
+  getCopy: needs("see", "pair")
+    .input(target)
+    .query(async ({ ctx, input }) => unwrap(await ctx.databaseJobs.getCopy(input))),
+
+  /** Starts a copy of the database as it was at that time, on the backup machine. A null `at` is the end of the archive. */
+  copy: needs("deploy", "pair")
+    .input(
+      target.extend({
+        at: time.nullable().default(null),
+        hours: z.number().int().min(1).max(copyHours.max).default(copyHours.usual),
+      }),
+    )
+    .mutation(async ({ ctx, input }) => jobOf(ctx, unwrap(await ctx.databaseJobs.copy(ctx.actor, input)))),
+
+  /** The copy with its password. The request is audited. */
+  copyLogin: needs("deploy", "pair")
+    .input(target)
+    .mutation(async ({ ctx, input }) => unwrap(await ctx.databaseJobs.copyLogin(ctx.actor, input))),
+
+  /** Stops the copy, and removes its data. */
+  removeCopy: needs("deploy", "pair")
+    .input(target)
+    .mutation(async ({ ctx, input }) => unwrap(await ctx.databaseJobs.removeCopy(ctx.actor, input))),
+
+  /** Brings a table, or without one the whole database, from the copy into production under the name `as`, which must be free. */
+  recover: needs("deploy", "pair")
+    .input(
+      target.extend({ database: lineInput(63), table: lineInput(200).nullable().default(null), as: newName }),
+    )
+    .mutation(async ({ ctx, input }) => jobOf(ctx, unwrap(await ctx.databaseJobs.recover(ctx.actor, input)))),
+
+  /** Says what an upgrade to that major version would do, and changes nothing. 409 if it is refused. */
+  planUpgrade: needs("deploy", "pair")
+    .input(upgrade)
+    .mutation(async ({ ctx, input }) => unwrap(await ctx.databaseJobs.planUpgrade(input))),
+
+  /** Upgrades PostgreSQL to that major version, after a rehearsal on a copy. Clients are disconnected once. */
+  upgrade: needs("deploy", "pair")
+    .input(upgrade)
+    .mutation(async ({ ctx, input }) => jobOf(ctx, unwrap(await ctx.databaseJobs.upgrade(ctx.actor, input)))),
 
   /** Checks the source as `follow` does, also while the database takes writes, and changes nothing. 409 if it is refused. */
   planFollow: needs("deploy", "pair")

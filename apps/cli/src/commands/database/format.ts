@@ -3,6 +3,7 @@
 import type { DatabaseServer } from "@bulkhead/api";
 import { shellWord } from "@bulkhead/core/fleet";
 import { bytes, count, duration, percent, rangesText, rate, shortHash } from "@bulkhead/core/format";
+import { mayOmitDatabases, omittedDatabasesText } from "@bulkhead/core/mscs/database-text";
 import { ago, table, timeText } from "../../output.ts";
 import { type Database, idOf } from "./find.ts";
 
@@ -26,6 +27,7 @@ export function databaseText(database: Database, now: number): string {
     ].join("\n"),
     table(["server", "role", "connections", "data disk", "running for"], servers.map(serverRow(now))),
     ...(rows.length > 0 ? [table(["database", "owner", "size"], rows)] : []),
+    ...(mayOmitDatabases(rows) ? [omittedDatabasesText] : []),
   ].join("\n\n");
 }
 

@@ -2,7 +2,7 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import type { JobView } from "@bulkhead/api";
-import { shellWord } from "@bulkhead/core/fleet";
+import { pollPauseMs, shellWord } from "@bulkhead/core/fleet";
 import { plural, shortHash } from "@bulkhead/core/format";
 import type { Api } from "../../connect.ts";
 import { Failure, httpStatusOf, toFailure } from "../../failure.ts";
@@ -10,7 +10,6 @@ import { print, timeText } from "../../output.ts";
 import type { Session } from "../../session.ts";
 import { writeLine } from "../../terminal.ts";
 
-const pollMs = 1_000;
 /** A restart or takeover of the controller takes less. */
 const reconnectMs = 5 * 60_000;
 const outputLines = 15;
@@ -25,13 +24,17 @@ export async function followRun(session: Session, started: JobView): Promise<voi
 /** Returns its last view. */
 export async function followJob(session: Session, started: JobView): Promise<JobView> {
   const printed = new Map<number | "", string>();
-  for (let job = started; ; job = await nextView(session, job.id)) {
+  // A job that has just made progress is likely to make more.
+  let changedAt = Date.now();
+  for (let job = started; ; job = await nextView(session, job.id, changedAt)) {
     for (const [position, { name, state, message }] of job.steps.entries()) {
-      if (message === null || state === "pending" || session.json()) continue;
+      if (message === null || state === "pending") continue;
       // A changing count is not worth a line.
       const gist = message.replace(/(?<= )\d+ \S+/, "");
-      if (printed.get(position) !== gist) writeLine(`${timeText(Date.now()).slice(11)}  ${name}: ${message}`);
+      if (printed.get(position) === gist) continue;
       printed.set(position, gist);
+      changedAt = Date.now();
+      if (!session.json()) writeLine(`${timeText(changedAt).slice(11)}  ${name}: ${message}`);
     }
     const note = job.patch?.pausedBy
       ? `Paused by ${job.patch.pausedBy}. A machine in progress is finished.`
@@ -43,10 +46,10 @@ export async function followJob(session: Session, started: JobView): Promise<Job
 }
 
 /** The job survives a restart of the controller, so the command does too. */
-async function nextView(session: Session, id: string): Promise<JobView> {
+async function nextView(session: Session, id: string, changedAt: number): Promise<JobView> {
   const giveUpAt = Date.now() + reconnectMs;
   for (let attempt = 0; ; attempt += 1) {
-    await pause(pollMs);
+    await pause(pollPauseMs(Date.now() - changedAt));
     try {
       return await session.api().jobs.get.query({ id });
     } catch (error) {

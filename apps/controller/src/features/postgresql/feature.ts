@@ -1,5 +1,5 @@
 /**
- * Replicated PostgreSQL databases: their status, settings, backups, restores and move-in. `packages/core/src/mscs` decides, in its folders
+ * Replicated PostgreSQL databases: their status, settings, backups, restores, copies, upgrades and move-in. `packages/core/src/mscs` decides, in its folders
  * `databases` and `backups`. See docs/internals/job-internals.md.
  */
 import { checksumRisks, databaseProblems, type Risk, settingRisks } from "@bulkhead/core/doctor";
@@ -22,6 +22,7 @@ import { checkBackups } from "./backups/plan-check.ts";
 import { BackupScheduler } from "./backups/scheduler.ts";
 import { deployedDatabases, observe } from "./catalog.ts";
 import type { PostgresqlContext } from "./context.ts";
+import { CopyJob, RecoveryJob } from "./copies/copy-jobs.ts";
 import { JobStarter } from "./jobs/job-starter.ts";
 import { PasswordJob } from "./passwords/password-job.ts";
 import { ReplacementJob } from "./replacement/replacement-job.ts";
@@ -33,6 +34,7 @@ import { applySettings } from "./settings/apply-settings.ts";
 import { ChecksumJob } from "./settings/checksum-job.ts";
 import { checkDatabases } from "./settings/plan-check.ts";
 import { RestartJob } from "./settings/restart-job.ts";
+import { UpgradeJob } from "./upgrades/upgrade-job.ts";
 
 interface Uses {
   secrets: SecretsFeature;
@@ -82,7 +84,16 @@ export async function startPostgresql(
     mscs: commands.mscs,
     snapshots: status.snapshots,
   };
-  for (const Kind of [RestartJob, ChecksumJob, PasswordJob, ReplacementJob, BackupJob])
+  for (const Kind of [
+    RestartJob,
+    ChecksumJob,
+    PasswordJob,
+    ReplacementJob,
+    UpgradeJob,
+    CopyJob,
+    RecoveryJob,
+    BackupJob,
+  ])
     runner.register(new Kind(context));
   deployments.applier.checkDatabases = async (plan) =>
     (await Promise.all([checkDatabases(context, plan), checkBackups(context, plan)])).flat();

@@ -5,6 +5,7 @@ import { createSerialQueue } from "@bulkhead/runtime";
 import { backupView, decideBackup } from "./backups/requests.ts";
 import { hasGroup, requireDatabase } from "./catalog.ts";
 import type { PostgresqlContext } from "./context.ts";
+import { copyLogin, copyView, recover, removeCopy, startCopy } from "./copies/copy-requests.ts";
 import type { JobStarter } from "./jobs/job-starter.ts";
 import { changePassword } from "./passwords/change-password.ts";
 import { cutOver, follow, planCutover, planFollow } from "./replacement/move-in-requests.ts";
@@ -15,6 +16,7 @@ import { readSamples } from "./servers/samples.ts";
 import { databaseView } from "./servers/view.ts";
 import { decideChecksums } from "./settings/checksum-job.ts";
 import { decideRestart } from "./settings/restart-job.ts";
+import { showUpgrade, upgrade } from "./upgrades/upgrade-requests.ts";
 
 export function postgresqlServices(
   context: PostgresqlContext & { starter: JobStarter },
@@ -69,6 +71,18 @@ export function postgresqlServices(
       planRestore: (input) => on(input, (database) => showRestore(context, database, input)),
       restore: (actor, input) =>
         on(input, (database) => restore(context, { actor, database, verb: "restore" }, input)),
+      getCopy: (target) => on(target, (database) => copyView(context, database)),
+      copy: (actor, input) =>
+        on(input, (database) => startCopy(context, { actor, database, verb: "copy" }, input)),
+      copyLogin: (actor, target) =>
+        on(target, (database) => copyLogin(context, { actor, database, verb: "copy-login" })),
+      removeCopy: (actor, target) =>
+        on(target, (database) => removeCopy(context, { actor, database, verb: "remove-copy" })),
+      recover: (actor, input) =>
+        on(input, (database) => recover(context, { actor, database, verb: "recover" }, input)),
+      planUpgrade: (input) => on(input, (database) => showUpgrade(context, database, input.version)),
+      upgrade: (actor, input) =>
+        on(input, (database) => upgrade(context, { actor, database, verb: "upgrade" }, input.version)),
       planFollow: (input) => on(input, (database) => planFollow(context, database)),
       follow: (actor, input) => on(input, (database) => follow(context, { actor, database, verb: "follow" })),
       planCutover: (input) => on(input, (database) => planCutover(context, database)),

@@ -99,6 +99,9 @@ export function pgBackRestClients(repositories: readonly Repository[], own: stri
   return clients;
 }
 
+/** A command waits this long for a node that is down, and then continues with the other one. */
+const nodeTimeout: Options[number] = ["io-timeout", 15];
+
 export function pgBackRestConfig(
   { node: own, paths }: { node: string; paths: Directories },
   members: readonly StanzaMember[],
@@ -121,10 +124,9 @@ export function pgBackRestConfig(
         `${node}=${stanzas.join()}`,
       ]),
     ]),
-    // They wait this long for a node that is down, and then continue with the other one.
-    ...["stanza-create", "stanza-upgrade", "backup"].map((command) =>
-      section(`global:${command}`, [["io-timeout", 15]]),
-    ),
+    ...["stanza-create", "stanza-upgrade"].map((command) => section(`global:${command}`, [nodeTimeout])),
+    // The database's node does most of the work, at a low priority, so this machine's cores don't matter.
+    section("global:backup", [nodeTimeout, ["process-max", 4]]),
     // A primary's shutdown waits for its archiver.
     section("global:archive-push", [["io-timeout", 10]]),
     ...members.map((member) => section(member.repository.stanza, stanzaOptions(member, paths, version))),

@@ -23,7 +23,7 @@ export const secretOnly = {
     source: "^\\$\\{secret:[A-Za-z][\\w.-]{0,62}\\}$",
     says: 'store the value with bulkhead secrets set, and write "${secret:NAME}"',
   },
-  values: "a [named secret](../guides/secrets.md)",
+  values: "a [named secret](../guides/deployments.md#manage-secrets)",
 } as const;
 
 const readOnlySetting = "default_transaction_read_only";

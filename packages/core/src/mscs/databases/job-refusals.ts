@@ -115,13 +115,19 @@ export function databaseJobRefusal(id: string, what: string, why: FindingMessage
   });
 }
 
-function refuseOffline({ isOnline }: DatabaseSituation, nodes: readonly string[]): FindingMessage | null {
+export function refuseOffline(
+  { isOnline }: DatabaseSituation,
+  nodes: readonly string[],
+): FindingMessage | null {
   const offline = nodes.find((node) => !isOnline(node));
   return offline === undefined ? null : databaseObjection("unreachable", offline);
 }
 
-function refuseOutdated({ database, isOutdated }: DatabaseSituation): FindingMessage | null {
-  const outdated = database.nodes.find(isOutdated);
+export function refuseOutdated(
+  { database, isOutdated }: DatabaseSituation,
+  machines: readonly string[] = database.nodes,
+): FindingMessage | null {
+  const outdated = machines.find(isOutdated);
   return outdated === undefined ? null : databaseObjection("old-agent", outdated);
 }
 

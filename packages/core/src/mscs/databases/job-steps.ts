@@ -56,7 +56,7 @@ const starting = ({ id }: Database): DatabaseStepVerdict => ({
   message: say("starting", id),
 });
 
-function isStopped({ group, instances }: LiveDatabase): boolean {
+export function isStopped({ group, instances }: LiveDatabase): boolean {
   return (
     group.isOrderedOffline && instances.length > 0 && instances.every(({ state }) => state === "offline")
   );

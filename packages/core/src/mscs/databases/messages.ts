@@ -60,7 +60,7 @@ const status = z.object({
   hasChecksums: z.boolean().optional(),
   dataDir: longValue,
   disk: z.object({ bytes: count, freeBytes: count }),
-  /** The 100 first by name. `bytes` is null if it took too long to read. */
+  /** The first 1,000 by name. `bytes` is null if it took too long to read. */
   databases: rows(z.object({ name, owner: name, bytes: count.nullable() })),
   connections: count,
   /** Without those that are reserved for superusers. */

@@ -32,6 +32,8 @@ const offlineIdleMs = 2_000;
 const pinnedIdleMs = 60_000;
 /** The same delay while an instance is about to be promoted or restarted, which takes several transitions. */
 const promotionIdleMs = 60_000;
+/** By then, Pacemaker has replaced what it knew about a node that has rejoined. */
+const rejoinMs = 5_000;
 /** Alert scripts run concurrently, so alerts can arrive this far out of order. */
 const alertReorderMs = 1_000;
 /** How long alerts are kept, in case a later view shows the failover that they belong to. */
@@ -47,6 +49,8 @@ export interface OpenFailover {
   isSure: boolean;
   /** When the group became idle, and in which state. Null if it is not idle. */
   rest: { since: number; state: GroupView["state"] } | null;
+  /** When the lost owner was first seen as a member again, with the group as it had left it. */
+  rejoinedAt?: number | undefined;
 }
 
 export interface FailoverHistory {
@@ -179,6 +183,8 @@ function applyGroup(history: FailoverHistory, event: ViewEvent, group: GroupView
   const marked = recordReset(known, event, group);
   const isSteady = group.state === "online" && group.owner !== null;
   const isAsBefore = group.state === before.state && group.owner === before.owner;
+  const doubted = isSteady && withOldStateDoubted(marked, event, group);
+  if (doubted) return doubted;
   const isInPlace = group.owner === before.owner && !hasStartedSinceBoot(marked, group);
   if ((isSteady || isAsBefore) && isInPlace && group.state !== "unknown")
     return keepInPlace(marked, event, group);
@@ -192,6 +198,25 @@ function applyGroup(history: FailoverHistory, event: ViewEvent, group: GroupView
   return hasEnded(open, event, group)
     ? close(opened, { event, group, outcome: idleOutcome(group), endedAt: open.rest?.since ?? event.at })
     : opened;
+}
+
+/**
+ * When a lost owner returns, or the coordinator changes, Pacemaker briefly shows the group as that owner left it. Only a new start ends
+ * the failover at once. Null if the view counts.
+ */
+function withOldStateDoubted(
+  history: FailoverHistory,
+  { at, view }: ViewEvent,
+  { name, owner, since }: GroupView,
+): FailoverHistory | null {
+  const open = getOwn(history.open, name);
+  if (!open?.isSure || !open.evidence.lost) return null;
+  if (owner !== open.settled.owner || since === null || since !== open.settled.since) return null;
+  const isJoining = view.nodes.some((node) => node.name === owner && node.state === "joining");
+  const rejoinedAt = view.hasQuorum && !isJoining ? (open.rejoinedAt ?? at) : undefined;
+  // The clock may be set back meanwhile.
+  if (rejoinedAt !== undefined && Math.abs(at - rejoinedAt) >= rejoinMs) return null;
+  return { ...history, open: { ...history.open, [name]: { ...open, rest: null, rejoinedAt } } };
 }
 
 /**
@@ -227,8 +252,11 @@ function keepInPlace(history: FailoverHistory, event: ViewEvent, group: GroupVie
   );
   const groups = { ...history.groups, [group.name]: settled };
   if (open === undefined) return { ...history, groups };
-  if (open.isSure && open.settled.owner !== null)
-    return close(history, { event, group, outcome: "online", endedAt: event.at });
+  if (open.isSure && open.settled.owner !== null) {
+    // This view may be the first to show a lost owner's new start.
+    const tracked = open.evidence.lost ? trackFailover(history, event, group) : history;
+    return close(tracked, { event, group, outcome: "online", endedAt: event.at });
+  }
   return { ...withoutOpenFailover(history, group.name), groups };
 }
 
@@ -272,6 +300,7 @@ function trackFailover(history: FailoverHistory, event: ViewEvent, group: GroupV
       hasStartedSinceBoot(history, group) ||
       isCertain(evidence, event.view, { group, owner: settled.owner }),
     rest: idleStateOf(known, event, group),
+    rejoinedAt: undefined,
   };
   return { ...history, open: { ...history.open, [group.name]: open } };
 }

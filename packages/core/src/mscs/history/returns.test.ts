@@ -1,5 +1,5 @@
 /** Causes of owner changes without a command: a node's return or a new policy, but not older failures. */
-import { expect, it } from "vitest";
+import { describe, expect, it } from "vitest";
 import type { ClusterView, NodeState } from "../live/view.ts";
 import type { AlertEvent } from "../pacemaker/alerts.ts";
 import { sampleGroupView, samplePair, sampleResourceView, sampleView } from "../testing/sample.ts";
@@ -13,6 +13,8 @@ interface Moment {
   hasQuorum?: boolean;
   failCount?: number;
   isMaintenance?: boolean;
+  /** When the group was started. */
+  since?: number;
 }
 
 function view({
@@ -21,6 +23,7 @@ function view({
   hasQuorum = true,
   failCount = 0,
   isMaintenance = false,
+  since = owner === null ? 10 : 20,
 }: Moment): ClusterView {
   const state = owner === null ? "offline" : "online";
   const failure = failCount === 0 ? null : "Bringing it online failed on db-2 an hour ago";
@@ -32,7 +35,7 @@ function view({
       { name: "db-1", state: first, pause: null },
       { name: "db-2", state: "up", pause: null },
     ],
-    groups: [sampleGroupView({ state, owner, since: owner === null ? 10 : 20, resources: [resource] })],
+    groups: [sampleGroupView({ state, owner, since, resources: [resource] })],
   });
 }
 
@@ -57,6 +60,29 @@ it("attributes a waiting group's start to its node's return", () => {
   expect(lost).toMatchObject({ cause: "node-lost", from: "db-1", to: null });
   expect(back).toMatchObject({ cause: "pair-start", from: null, to: "db-1" });
   expect(back?.detail).toBe("db-1 is back and can run the group");
+});
+
+describe("the state that a lost owner has left", () => {
+  const lost = [
+    [10_000, { owner: "db-1" }],
+    [12_000, { owner: null, first: "unclean" }],
+    [13_000, { owner: "db-1", hasQuorum: false }],
+    [30_000, { owner: "db-1", hasQuorum: false }],
+    [32_000, { owner: "db-1", first: "joining" }],
+    [40_000, { owner: "db-1" }],
+  ] as const;
+
+  it("does not end the failover, but a new start does", () => {
+    expect(failoversOf(seen(lost))).toMatchObject([{ outcome: "running" }]);
+    const restarted = seen([...lost, [41_000, { owner: null }], [43_000, { owner: "db-1", since: 43_000 }]]);
+    expect(failoversOf(restarted)).toMatchObject([
+      { cause: "node-lost", from: "db-1", to: "db-1", outcome: "online", endedAt: 43_000 },
+    ]);
+  });
+
+  it("counts once it has outlasted the owner's rejoining", () => {
+    expect(failoversOf(seen([...lost, [45_000, { owner: "db-1" }]]))).toMatchObject([{ outcome: "online" }]);
+  });
 });
 
 it("reports no outage for a Pacemaker restart in maintenance, but does report a move afterward", () => {

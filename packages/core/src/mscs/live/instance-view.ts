@@ -153,6 +153,7 @@ function reportedBy({ attributes }: CrmMonNode, id: string): Reported {
     ...(risk && { risk, ...(riskFix && { riskFix }) }),
     ...(startError && { startError, ...(startErrorFix && { startErrorFix }) }),
     ...(outage && { outage, ...(outageFix && { outageFix }) }),
+    ...(text("admission") === "closed" && { isClosed: true }),
     ...(text("loss") !== "" && { loss: text("loss") }),
     ...(note !== "" && { note }),
   };

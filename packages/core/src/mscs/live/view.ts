@@ -54,6 +54,8 @@ const instanceView = z.object({
   /** Why a running primary does not serve its clients. */
   outage: sentence.exactOptional(),
   outageFix: sentence.exactOptional(),
+  /** It admits no clients, because it sorts text differently from its indexes. */
+  isClosed: z.boolean().exactOptional(),
   /** The data that a forced promotion would lose. Only while there is no primary. */
   loss: sentence.exactOptional(),
   /** A warning that doesn't affect its service. */

@@ -24,8 +24,10 @@ const requirementFixes = {
   tablespace: "Mount its disk there, or create the directory for the user postgres",
 };
 
-export function reindexText(node: string): string {
-  return `As soon as the database runs on ${node}, rebuild its indexes on text there, for example with reindexdb --all --concurrently.`;
+export function reindexText(node: string, isReplicated: boolean): string {
+  return isReplicated
+    ? `${node} rebuilds the indexes on text before it admits clients, which can take long.`
+    : `As soon as the database runs on ${node}, rebuild its indexes on text there, for example with reindexdb --all --concurrently.`;
 }
 
 const versionText = (name: string, { primary, standby }: Both): string =>
@@ -65,10 +67,13 @@ const say = defineMessages({
     fix: "Install the same version on both nodes",
   }),
   "collation-differs": (name: string, both: Both, older: string) => {
-    const then = older === both.standby.node ? "" : ` ${reindexText(both.standby.node)}`;
+    const then = older === both.standby.node ? "" : ` ${reindexText(both.standby.node, both.isReplicated)}`;
     const { fix, repair } =
       fixWith`To upgrade ${older} too, ${{ kind: "show", what: "maintenance", name: older }}.${then}`;
-    const message = `${versionText(name, both)}. With another collation version, indexes on text can return wrong results`;
+    const effect = both.isReplicated
+      ? "must be rebuilt before clients are served"
+      : "can return wrong results";
+    const message = `${versionText(name, both)}. With another collation version, indexes on text ${effect}`;
     return { message, fix: fix.replace(/\.$/, ""), repair };
   },
   "setting-differs": (name: string, { primary, standby, isReplicated }: Both) => ({

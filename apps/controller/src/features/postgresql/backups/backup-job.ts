@@ -1,6 +1,6 @@
 /** The job that takes a backup, and proves it by restoring it. It changes nothing on the pair, and so takes no lock. */
 import assert from "node:assert/strict";
-import { defineMessages, type Message, paragraph, render, verbatim } from "@bulkhead/core/fleet";
+import { defineMessages, type Message, paragraph, render } from "@bulkhead/core/fleet";
 import { duration } from "@bulkhead/core/format";
 import {
   type BackupOutcome,
@@ -28,6 +28,7 @@ import {
   type DatabaseStep,
   interruptibly,
   type Progress,
+  refusedBy,
   runSteps,
   runTask,
   type StepChecks,
@@ -52,7 +53,7 @@ const say = defineMessages({
     `The latest backup of ${id} was restored and checked in ${duration(ms)}.`,
 });
 
-const stanzaFor = ({ pair, group }: Database): string => stanzaOf(pair.cluster, group);
+export const stanzaFor = ({ pair, group }: Database): string => stanzaOf(pair.cluster, group);
 
 const noPrimary = ({ id }: Database): Progress => ({ state: "blocked", message: say("no-primary", id) });
 
@@ -73,8 +74,13 @@ export async function scheduleBackups(context: PostgresqlContext, database: Data
   return answer.ok ? { state: "done", message: say("scheduled", machine) } : unanswered(answer);
 }
 
-async function backUp(step: DatabaseStep): Promise<Progress> {
-  const { mayAdopt } = step.context.backups.records.get(step.database.id, inputOf(step.job.row).repository);
+export const schedule = (step: DatabaseStep): Promise<Progress> =>
+  interruptibly(step, scheduleBackups(step.context, step.database));
+
+export async function backUp(step: DatabaseStep): Promise<Progress> {
+  const { repository, work } = inputOf(step.job.row);
+  const mayAdopt =
+    work === "upgrade" || step.context.backups.records.get(step.database.id, repository).mayAdopt;
   const progress = await runTask(step, {
     kind: "back-up",
     stanza: stanzaFor(step.database),
@@ -98,7 +104,7 @@ async function markPosition(step: DatabaseStep): Promise<Progress> {
 
 /** The test runs on the backup machine, but a restore runs on a node. */
 async function planOnNode(step: DatabaseStep): Promise<Progress> {
-  const { context, database, live } = step;
+  const { database, live } = step;
   const primary = live?.primary;
   if (!primary) return noPrimary(database);
   const answer = await ask(step, primary, {
@@ -109,8 +115,7 @@ async function planOnNode(step: DatabaseStep): Promise<Progress> {
   });
   if (answer.ok) return { state: "done", message: say("planned", primary, answer.value.backup) };
   if (answer.code === "old-agent") return { state: "skipped", message: say("not-planned", primary) };
-  const isVerdict = answer.code === "failed" && context.hub.isOnline(primary);
-  return isVerdict ? { state: "failed", message: verbatim(answer.message) } : unanswered(answer);
+  return refusedBy(step, primary, answer);
 }
 
 function markOf({ job }: DatabaseStep): Mark {
@@ -146,7 +151,7 @@ function resultOf(row: JobRow, state: FinalState, { hasBackedUp, testMs }: Backu
 }
 
 const checks: StepChecks = {
-  schedule: (step) => interruptibly(step, scheduleBackups(step.context, step.database)),
+  schedule,
   "back-up": backUp,
   mark: markPosition,
   plan: planOnNode,

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { isSameJson, type Refusal, type Repository } from "@bulkhead/core/fleet";
 import { type BackupSetup, backupSetupRefusals, groupPolicyOf, scheduleOf } from "@bulkhead/core/mscs";
+import { mayOmitDatabases } from "@bulkhead/core/mscs/database-text";
 import { type Plan, repositoriesIn } from "@bulkhead/core/plan";
 import { serviceId } from "@bulkhead/core/services";
 import { mscsPairs } from "../../../base/plan-clusters.ts";
@@ -60,6 +61,6 @@ async function sizeOf(
   const sizes = readings.running(database)[0]?.status.databases.map(({ bytes }) => bytes) ?? [null];
   return {
     dataBytes: sizes.reduce<number>((sum, bytes) => sum + (bytes ?? 0), 0),
-    isSizeKnown: !sizes.includes(null),
+    isSizeKnown: !sizes.includes(null) && !mayOmitDatabases(sizes),
   };
 }

@@ -53,7 +53,7 @@ export function replacementResult(row: JobRow, state: FinalState, isOffline: boo
   const [id, input, suffix] = [row.subject, inputOf(row), suffixOf(row)];
   const finish = stepOf(row, "finish");
   const restored = finish && dataOf(finish).restored;
-  const success = {
+  const successes: Partial<Record<JobInput["work"], Message>> = {
     restore: paragraph(
       say("restored", id, input.at ?? null),
       restored !== undefined && say("last-commit", restored.lastCommitAt),
@@ -61,8 +61,8 @@ export function replacementResult(row: JobRow, state: FinalState, isOffline: boo
     ),
     follow: paragraph(say("follows", id), say("kept", suffix)),
     cutover: say("cut-over", id),
-    backup: null,
-  }[input.work];
+  };
+  const success = successes[input.work] ?? null;
   if (state === "done") return paragraph(success);
   const halt = haltOf(row);
   if (stepOf(row, "online", "promote")?.state === "done") return paragraph(halt, success, say("unprotected"));

@@ -10,7 +10,7 @@ import { createSerialQueue } from "@bulkhead/runtime";
 import { eventBy } from "../../../base/audit-events.ts";
 import { refuse } from "../../jobs/job-events.ts";
 import type { PostgresqlContext } from "../context.ts";
-import { inputOf, isPasswordJob, jobRow, type PlannedJob } from "./stored-job.ts";
+import { hasWork, inputOf, isPasswordJob, jobRow, type PlannedJob } from "./stored-job.ts";
 
 /** The audit action, and the words that complete "ID cannot be". */
 const requests = {
@@ -19,6 +19,11 @@ const requests = {
   restore: "restored",
   follow: "copied from its source",
   cutover: "cut over",
+  upgrade: "upgraded",
+  copy: "copied",
+  "copy-login": "reached in its copy",
+  "remove-copy": "freed of its copy",
+  recover: "given data from its copy",
   restart: "restarted",
   checksums: "given checksums",
 };
@@ -44,8 +49,9 @@ export function runningJobOn(
   kind: "backup" | "database",
   { id }: Database,
 ): JobRow | undefined {
-  // A change of a password can wait long for a host, and is in no other job's way.
-  return runner.running(kind).find(({ row }) => row.subject === id && !isPasswordJob(row))?.row;
+  // A change of a password and a copy can take long, and are in no other job's way.
+  const isAside = (row: JobRow): boolean => isPasswordJob(row) || hasWork(row, "copy");
+  return runner.running(kind).find(({ row }) => row.subject === id && !isAside(row))?.row;
 }
 
 export class JobStarter {
@@ -80,17 +86,25 @@ export class JobStarter {
     });
   }
 
-  refuse(request: JobRequest, why: FindingMessage): Promise<Started> {
+  refuse(request: JobRequest, why: FindingMessage): Promise<{ refusals: Refusal[] }> {
     return refuse(this.#context.db, this.#event(request), refusalsOf(request, why).refusals);
   }
 
+  /** For a request that needs no job. */
+  async record(request: JobRequest): Promise<void> {
+    await this.#context.db.audit.append(this.#event(request));
+  }
+
   async #create(request: JobRequest, row: JobRow): Promise<Started> {
-    const { at, backup, isSourceLost } = inputOf(row);
+    const { at, backup, isSourceLost, versions, hours, recovery } = inputOf(row);
     const detail = {
       job: row.id,
       ...(at !== undefined && { at }),
       ...(backup && { backup }),
       ...(isSourceLost && { isSourceLost }),
+      ...versions,
+      ...(hours && { hours }),
+      ...recovery,
     };
     await this.#context.runner.create(row, this.#event(request, detail));
     return { id: row.id };

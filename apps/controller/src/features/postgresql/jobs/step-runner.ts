@@ -38,8 +38,11 @@ export type StepChecks = Partial<Record<Action, (step: DatabaseStep) => Progress
 
 const resendMs = 15_000;
 
-/** Enough for a machine to reboot. Clients wait during a cutover, so the admin gets to decide sooner. */
-const patienceMs = (action: Action): number => (action === "promote" ? 120_000 : 600_000);
+/** Enough for a machine to reboot. Clients wait during a cutover or an upgrade, so those give up sooner. */
+function patienceOf({ row }: Job, action: Action): number {
+  const isUpgrading = inputOf(row).work === "upgrade" && action === "online";
+  return isUpgrading || ["promote", "convert", "switch"].includes(action) ? 120_000 : 600_000;
+}
 
 const say = defineMessages({
   removed: (id: string) => `${id} is no longer deployed.`,
@@ -60,12 +63,13 @@ export async function interruptibly<T>({ job, context }: DatabaseStep, work: Pro
 
 export function ask<Request extends DatabaseRequest>(
   step: DatabaseStep,
-  node: string,
+  to: string | { node: string; password: string | undefined },
   request: Request,
 ): Promise<Asked<Request["ask"]>> {
+  const recipient = typeof to === "string" ? { node: to } : to;
   // The primary waits until a mark is archived, and reads WAL for a plan.
   const timeoutMs = request.ask === "mark" || request.ask === "planRestore" ? 120_000 : 30_000;
-  return interruptibly(step, askDatabase(step.context, { node, timeoutMs }, request));
+  return interruptibly(step, askDatabase(step.context, { ...recipient, timeoutMs }, request));
 }
 
 /** A closed link and a failure on the node have the same code, so only a refusal is final. */
@@ -73,13 +77,23 @@ export function unanswered({ code, message }: { code: string; message: string })
   return { state: code === "refused" ? "failed" : "blocked", message: verbatim(message) };
 }
 
+/** For a request that would fail again. A node that is still connected has failed it itself. */
+export function refusedBy(
+  step: DatabaseStep,
+  node: string,
+  answer: { code: string; message: string },
+): Progress {
+  const isVerdict = answer.code === "failed" && step.context.hub.isOnline(node);
+  return isVerdict ? { state: "failed", message: verbatim(answer.message) } : unanswered(answer);
+}
+
 /** The controller waits for these requests when it stops. */
 export const cleanUpTimeoutMs = 10_000;
 
-const taskId = ({ jobId, position }: JobStepRow): string => `${jobId}.${position}`;
+export const taskId = ({ jobId, position }: JobStepRow): string => `${jobId}.${position}`;
 
-export async function runTask(step: DatabaseStep, task: DatabaseTask): Promise<Progress> {
-  const answer = await ask(step, step.node, { ask: "task", id: taskId(step.row), task });
+export async function runTask(step: DatabaseStep, task: DatabaseTask, password?: string): Promise<Progress> {
+  const answer = await ask(step, { node: step.node, password }, { ask: "task", id: taskId(step.row), task });
   if (!answer.ok) return unanswered(answer);
   const { state, message, restored } = answer.value;
   return {
@@ -117,6 +131,7 @@ function runStep(
   const { action, node } = dataOf(row);
   const [check, { startedAt }] = [checks[action], row];
   assert(check && startedAt !== null, `The step ${action} is known and has started`);
+  const patienceMs = patienceOf(job, action);
   const giveUp = (message: Message): StepResult => ({
     state: "failed",
     message,
@@ -135,11 +150,12 @@ function runStep(
     return {
       status: { text: message, isBlocked: state === "blocked" },
       isBusy: state === "busy",
-      ifOverdue: giveUp(paragraph(message, say("no-progress", patienceMs(action)))),
-      ...(state === "waiting" && { pauseMs: 100 }),
+      ifOverdue: giveUp(paragraph(message, say("no-progress", patienceMs))),
+      // Most tasks take about a second, and clients wait for some of them.
+      ...((state === "waiting" || (state === "busy" && elapsedMs < 10_000)) && { pauseMs: 100 }),
     };
   };
-  return job.poll(repeat, { step: row, patienceMs: patienceMs(action) });
+  return job.poll(repeat, { step: row, patienceMs });
 }
 
 async function sendCommand(step: DatabaseStep, progress: Progress): Promise<Progress> {

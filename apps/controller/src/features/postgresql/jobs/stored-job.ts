@@ -2,14 +2,14 @@
 
 import assert from "node:assert/strict";
 import type { Actor, DatabaseTarget } from "@bulkhead/api";
-import { type Database, type Mark, type Restored, repositoryIdOf } from "@bulkhead/core/mscs";
+import { type Database, type Mark, type Recovery, type Restored, repositoryIdOf } from "@bulkhead/core/mscs";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import { type NewStep, newJob } from "../../jobs/job-kind.ts";
 
-const replacingWork = ["restore", "follow", "cutover"] as const;
+const replacingWork = ["restore", "follow", "cutover", "upgrade"] as const;
 
 export interface JobInput extends DatabaseTarget {
-  work: (typeof replacingWork)[number] | "backup";
+  work: (typeof replacingWork)[number] | "backup" | "copy" | "recover";
   actor: Actor;
   /** See `repositoryIdOf`. */
   repository: string;
@@ -20,6 +20,11 @@ export interface JobInput extends DatabaseTarget {
   /** An admin had taken the group offline before the job began. */
   wasOffline?: boolean;
   isSourceLost?: boolean;
+  /** The major versions of an upgrade. */
+  versions?: { from: string; to: string };
+  /** For how long a copy runs. */
+  hours?: number;
+  recovery?: Recovery;
 }
 
 /** Each step's name, from the node that it runs on. */
@@ -39,6 +44,15 @@ const stepNames = {
   online: () => "Bring the database online",
   follow: () => "Copy the source",
   promote: (node: string) => `Promote ${node}`,
+  configure: (node: string) => `Copy the settings on ${node}`,
+  rehearse: (node: string) => `Rehearse on a copy on ${node}`,
+  convert: (node: string) => `Convert the data on ${node}`,
+  switch: (node: string) => `Switch to the new version on ${node}`,
+  tidy: (node: string) => `Remove the old version's links on ${node}`,
+  analyze: () => "Collect statistics",
+  copy: (node: string) => `Restore a copy on ${node}`,
+  serve: () => "Start the copy",
+  recover: (node: string) => `Transfer the data to ${node}`,
   protect: () => "Wait until the pair is protected",
 };
 export type Action = keyof typeof stepNames;
@@ -49,6 +63,8 @@ export interface StepData {
   node: string;
   mark?: Mark;
   restored?: Restored;
+  /** The version of PostgreSQL that a copy needs. */
+  major?: string;
   /** The step halted without a result, for example because its machine could not be reached. */
   hasGivenUp?: true;
 }
@@ -59,6 +75,9 @@ export const dataOf = ({ data }: JobStepRow): StepData => data as StepData;
 export function isReplacement({ kind, input }: JobRow): boolean {
   return kind === "database" && replacingWork.some((work) => work === (input as JobInput | null)?.work);
 }
+
+export const hasWork = ({ kind, input }: JobRow, work: JobInput["work"]): boolean =>
+  kind === "database" && (input as JobInput | null)?.work === work;
 
 export const isPasswordJob = ({ input }: JobRow): boolean =>
   (input as { changesPassword?: boolean } | null)?.changesPassword === true;
@@ -77,7 +96,7 @@ export function suffixOf({ startedAt }: JobRow): string {
   return new Date(startedAt).toISOString().replaceAll(/[-:]|\.\d+/g, "");
 }
 
-type PlannedStep = readonly [action: Action, node?: string];
+export type PlannedStep = readonly [action: Action, node?: string];
 
 export interface PlannedJob extends Omit<JobInput, keyof DatabaseTarget | "actor" | "repository"> {
   title: string;

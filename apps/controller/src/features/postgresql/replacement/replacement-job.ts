@@ -9,18 +9,14 @@ import { defineMessages, type Message, paragraph, verbatim } from "@bulkhead/cor
 import {
   awaitPromotion,
   type Database,
-  type DatabaseTask,
-  holdDataChange,
   holdPromotion,
-  judgeArchiving,
   judgeFollowing,
   judgeOffline,
   judgeOnline,
   judgePromotion,
-  judgeProtected,
   newBackupRecord,
 } from "@bulkhead/core/mscs";
-import type { JobStepRow } from "@bulkhead/db";
+import type { JobRow, JobStepRow } from "@bulkhead/db";
 import {
   type CancelRefusal,
   type Conclusion,
@@ -30,13 +26,13 @@ import {
   type JobKind,
   type StepStatus,
 } from "../../jobs/job-kind.ts";
-import { askDatabase } from "../../nodes/ask-database.ts";
 import { findDatabase, observe } from "../catalog.ts";
-import { commandPair, groupCommand, type PostgresqlContext } from "../context.ts";
+import type { PostgresqlContext } from "../context.ts";
+import { cleanUp, cleanUpMs, orderGroup } from "../jobs/clean-up.ts";
 import { conclusion, replacementResult } from "../jobs/conclusions.ts";
+import { archive, changeData, protect } from "../jobs/shared-steps.ts";
 import {
   ask,
-  cleanUpTimeoutMs,
   type DatabaseStep,
   interruptibly,
   type Progress,
@@ -46,10 +42,9 @@ import {
   stopTask,
   unanswered,
 } from "../jobs/step-runner.ts";
-import { dataOf, hasBegun, inputOf, isReplacement, stepOf, suffixOf } from "../jobs/stored-job.ts";
+import { dataOf, hasBegun, hasWork, inputOf, isReplacement, stepOf, suffixOf } from "../jobs/stored-job.ts";
 import { askFollowers } from "./move-in-requests.ts";
 
-const cleanUpMs = 60_000;
 /** The judgment that accepted a cutover holds for this long, which saves the usual one a second round of requests. */
 const judgedMs = 2_000;
 const promoteAgainMs = 10_000;
@@ -65,15 +60,6 @@ const say = defineMessages({
     `The restored copy on ${node} could not be removed. The next restore replaces it.`,
 });
 
-async function archive(step: DatabaseStep): Promise<Progress> {
-  const { context, database, live } = step;
-  // The archive of another database takes no WAL.
-  if (context.backups.reportOf(database.id)?.result === "foreign")
-    return judgeArchiving(step, { isArchived: false });
-  const answer = live?.primary ? await ask(step, live.primary, { ask: "mark", ...database.target }) : null;
-  return judgeArchiving(step, answer?.ok ? answer.value : null);
-}
-
 /** Only now is the size of the data known that the peer must copy. */
 async function prepare(step: DatabaseStep): Promise<Progress> {
   const { nodes, target } = step.database;
@@ -85,12 +71,6 @@ async function prepare(step: DatabaseStep): Promise<Progress> {
   if (!answer.ok) return unanswered(answer);
   const { shortage } = answer.value;
   return shortage === null ? progress : { state: "failed", message: say("no-room", peer, shortage) };
-}
-
-async function changeData(step: DatabaseStep, task: DatabaseTask): Promise<Progress> {
-  const hold = holdDataChange(step);
-  // The task may still be running.
-  return hold ? { ...hold, data: { hasGivenUp: true } } : await runTask(step, task);
 }
 
 function replaceData(step: DatabaseStep, hasRestore: boolean): Promise<Progress> {
@@ -131,12 +111,7 @@ const checks: StepChecks = {
   online: judgeOnline,
   follow: judgeFollowing,
   promote,
-  protect: (step) =>
-    judgeProtected(
-      step,
-      () =>
-        step.context.snapshots.now().mscs.find(({ name }) => name === step.database.pair.cluster)?.protection,
-    ),
+  protect,
 };
 
 export class ReplacementJob implements JobKind {
@@ -144,7 +119,7 @@ export class ReplacementJob implements JobKind {
   readonly locking = "up-front";
   readonly cancelEffect =
     "No data is deleted. Until a node's data is set aside, the database keeps its current data and is brought back online. After that, the job names the next step.";
-  readonly owns = isReplacement;
+  readonly owns = (row: JobRow): boolean => isReplacement(row) && !hasWork(row, "upgrade");
   readonly #context: PostgresqlContext;
   /** The nodes on which a halted restore has left its files. */
   readonly #staged = new WeakMap<Job, string>();
@@ -159,7 +134,9 @@ export class ReplacementJob implements JobKind {
     if (isComplete || !database || hasBegun(job.row, "set-aside", "promote")) return;
     await stopTask(this.#context, stepOf(job.row, "prepare"));
     await stopTask(this.#context, stepOf(job.row, "finish"));
-    await this.#returnToService(job, database);
+    // The data is untouched, so clients need not wait for an admin.
+    if (!inputOf(job.row).wasOffline && hasBegun(job.row, "offline"))
+      await orderGroup(this.#context, job, { database, verb: "online" });
     await this.#discard(job, database);
   }
 
@@ -203,31 +180,13 @@ export class ReplacementJob implements JobKind {
     return conclusion(row, state, { message, at: clock.nowMs() });
   }
 
-  /** The data is untouched, so clients need not wait for an admin. */
-  async #returnToService(job: Job, database: Database): Promise<void> {
-    const { wasOffline, actor } = inputOf(job.row);
-    if (wasOffline || !hasBegun(job.row, "offline")) return;
-    const order = groupCommand(database, "online");
-    let isSent = false;
-    const isOnline = async (): Promise<boolean> => {
-      isSent ||= (await commandPair(this.#context, database, { order, actor })).error === null;
-      return isSent && observe(this.#context, database)?.group.isOrderedOffline === false;
-    };
-    await job.until(isOnline, { withinMs: cleanUpMs, everyMs: 2_000, ignoresCancel: true });
-  }
-
   async #discard(job: Job, { target }: Database): Promise<void> {
     const prepared = stepOf(job.row, "prepare");
     if (!prepared || prepared.state === "pending") return;
     const { node } = dataOf(prepared);
     const task = { kind: "discard-restore", ...target } as const;
     this.#staged.set(job, node);
-    const isOver = async (): Promise<boolean> => {
-      const request = { ask: "task", id: `${job.row.id}.discard`, task } as const;
-      const answer = await askDatabase(this.#context, { node, timeoutMs: cleanUpTimeoutMs }, request);
-      if (answer.ok && answer.value.state === "done") this.#staged.delete(job);
-      return !answer.ok || answer.value.state !== "running";
-    };
-    await job.until(isOver, { withinMs: cleanUpMs, everyMs: 1_000, ignoresCancel: true });
+    const state = await cleanUp(this.#context, job, { node, task, withinMs: cleanUpMs });
+    if (state?.state === "done") this.#staged.delete(job);
   }
 }

@@ -5,6 +5,7 @@ import type { AuditEvent } from "@bulkhead/core/audit";
 import type { DatabaseRequest, MscsPolicy, PairCommand } from "@bulkhead/core/mscs";
 import { sampleCommon, sampleGroup, samplePair, samplePairStatus } from "@bulkhead/core/mscs/testing/sample";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
+import { generateKey, publicKeyText } from "@bulkhead/protocol";
 import { silentLogger } from "@bulkhead/runtime";
 import { ChangeFeed } from "../../../base/change-feed.ts";
 import type { Feature } from "../../../base/feature.ts";
@@ -17,6 +18,8 @@ import { ModelPair } from "./model-pair.ts";
 
 export const admin: Actor = { kind: "token", id: "1", name: "Ada" };
 export const sql = { cluster: "data", group: "sql" };
+
+const sealingKey = publicKeyText(generateKey("x25519"));
 
 interface Setup {
   data?: "current" | "source" | null;
@@ -122,7 +125,7 @@ export class DatabaseRig {
       feed: this.#feed,
       log: { ...silentLogger, info() {}, error: (error: unknown) => this.errors.push(error) },
       db: this.#storage(isAlive),
-      fleetCache: { applied: { plan } },
+      fleetCache: { applied: { plan }, node: () => ({ sealingKey }) },
       live: { get: (node: string) => this.#report(node), isFresh: () => true },
       failures: {
         load: (_: string, loading: Promise<void>) => loading,

@@ -19,7 +19,7 @@ interface Machine {
   isUp: boolean;
   /** Null for an empty directory. */
   data: string | null;
-  staged: "prepared" | "finished" | null;
+  staged: "prepared" | "finished" | "converted" | null;
   kept: string[];
   runs: "primary" | "replica" | "copying" | "follower" | null;
   position: number;
@@ -81,6 +81,10 @@ export class ModelPair {
   /** Each node's comparison with the source. Null if it cannot compare. */
   comparison: DatabaseAnswer<"compare"> | null = { findings: [], settings: {}, clients: null };
   agentLevel = 2;
+  copy: DatabaseAnswer<"copy">["copy"] = null;
+  /** Upgraded data doesn't start. */
+  isNewVersionBroken = false;
+  hasNewVersionRun = false;
   readonly #hasSource: boolean;
 
   /** `data` is what both nodes start with. `source` is a copy of the source. */
@@ -118,6 +122,7 @@ export class ModelPair {
     const [first, second] = this.#both;
     this.#run(first, second);
     this.#run(second, first);
+    this.hasNewVersionRun ||= this.#both.some(({ data, runs }) => data === "upgraded" && runs === "primary");
     if (first.runs === "primary" && second.runs === "primary") this.violations.push("two primaries");
   }
 
@@ -186,6 +191,22 @@ export class ModelPair {
           slots: own.runs && ["reports"],
           subscriptions: own.runs && [{ name: "prices", database: "shop" }],
         };
+      case "planUpgrade": {
+        const layout = { isDebianCluster: true, hasTablespaces: false, occupied: null };
+        return { major: "15", ...layout, shortage: own.shortage, slots: ["reports"], subscriptions: [] };
+      }
+      case "planCopy":
+        return { major: "15" };
+      case "serveCopy": {
+        const place = { host: "192.0.2.3", port: 5406, password: "c0ffee" };
+        this.copy = { at: null, lastCommitAt: null, expiresAt: request.expiresAt, major: "15", ...place };
+        return {};
+      }
+      case "copy":
+        return { copy: this.copy && { ...this.copy, ...(!request.hasPassword && { password: null }) } };
+      case "removeCopy":
+        this.copy = null;
+        return {};
       case "room":
         return { shortage: own.shortage };
       case "mark":
@@ -204,19 +225,32 @@ export class ModelPair {
     else if (peer.runs === "primary") {
       const isCurrent = own.runs === "copying" || own.data === peer.data;
       Object.assign(own, isCurrent ? { runs: "replica", data: peer.data } : { runs: "copying" });
-    } else if (own.data !== null && own.data !== "source") own.runs = "primary";
+    } else if (own.staged === "converted" || (own.data === "upgraded" && this.isNewVersionBroken))
+      own.runs = null;
+    else if (own.data !== null && own.data !== "source") own.runs = "primary";
     else if (this.#hasSource && peer.data !== "moved")
       Object.assign(own, { data: "source", runs: "follower" });
     else own.runs = null;
+  }
+
+  #upgrade(own: Machine, { kind, isPrimary }: Extract<DatabaseTask, { prepared: string }>): void {
+    if (kind === "convert") own.staged = "converted";
+    if (kind === "switch-version")
+      Object.assign(own, { staged: null, kept: [own.data], data: isPrimary ? "upgraded" : null });
+    if (kind !== "undo-upgrade") return;
+    if (own.kept.length > 0 && (this.hasNewVersionRun || own.runs !== null))
+      this.violations.push("the old data is back although the new version has run");
+    Object.assign(own, { staged: null, data: own.kept.pop() ?? own.data });
   }
 
   #finish(node: string, task: DatabaseTask): "done" | "failed" {
     const own = this.at(node);
     if (this.failing.has(task.kind)) return "failed";
     if (task.kind === "back-up" && this.repository === "foreign" && !task.adopts) return "failed";
+    if (task.kind === "undo-upgrade" && task.isPrimary && this.hasNewVersionRun) return "failed";
     this.finished.push(`${task.kind} ${node}`);
     if (
-      ["finish-restore", "replace-data"].includes(task.kind) &&
+      ["finish-restore", "replace-data", "convert", "switch-version"].includes(task.kind) &&
       this.#both.some(({ runs }) => runs !== null)
     )
       this.violations.push(`${task.kind} while a server runs`);
@@ -224,6 +258,7 @@ export class ModelPair {
     if (task.kind === "prepare-restore") own.staged = "prepared";
     if (task.kind === "finish-restore") own.staged = "finished";
     if (task.kind === "discard-restore") own.staged = null;
+    if ("prepared" in task) this.#upgrade(own, task);
     if (task.kind !== "replace-data") return "done";
     if (task.hasRestore && own.staged !== "finished") return "failed";
     if (own.data !== null) own.kept.push(own.data);

@@ -6,13 +6,14 @@ import { type BackupStatus, fullRepositories, isSetupOutdated, type SetupBasis }
 import { directoriesStoredOn } from "@bulkhead/core/mscs/database-agent";
 import type { BundleSecrets } from "@bulkhead/protocol";
 import { createSerialQueue, readOrNull } from "@bulkhead/runtime";
-import { backupPlaceOf } from "./back-up.ts";
-import type { BackupContext } from "./context.ts";
-import { ArchiveCache } from "./repository.ts";
-import { repositoryDisk } from "./room.ts";
-import { setUp } from "./setup.ts";
-import { programStamp } from "./software.ts";
-import type { ServerNeeds } from "./units.ts";
+import { backupPlaceOf } from "./backups/back-up.ts";
+import type { BackupContext } from "./backups/context.ts";
+import { ArchiveCache } from "./backups/repository.ts";
+import { repositoryDisk } from "./backups/room.ts";
+import { setUp } from "./backups/setup.ts";
+import { programStamp } from "./backups/software.ts";
+import type { ServerNeeds } from "./backups/units.ts";
+import { sweepCopies } from "./tasks/copy-unit.ts";
 
 const [watchMs, retryMs] = [1_000, 15_000];
 /** On the nodes, nothing fills up. */
@@ -56,6 +57,7 @@ export class Upkeep {
   async #setUp(host: BackupContext, secrets: BundleSecrets): Promise<void> {
     const basis = await this.#readBasis(host);
     this.server = await setUp(host, secrets, basis.full);
+    await sweepCopies(host, basis.full);
     // The setup may have installed the program.
     this.#basis = this.server && { ...basis, programStamp: basis.programStamp ?? (await programStamp()) };
   }
