@@ -156,8 +156,10 @@ test("a new pair continues with its first group", async () => {
   await addToDraft();
   await expect(changes()).toHaveText(["Add cluster web", "Add pair data", "Add group sql to data"]);
   const diff = page.getByRole("region", { name: "Diff against the deployed fleet file" });
-  for (const line of ["mode: direct", "heartbeatTransport: unicast", "heartbeat: virtual", "timing: virtual"])
+  for (const line of ["mode: direct", "heartbeatTransport: unicast", "timing: virtual"])
     await expect(diff).toContainText(line);
+  // The heartbeat for virtual machines is the default, which the file omits.
+  await expect(diff).not.toContainText("heartbeat: ");
 });
 
 test("after plan and apply, both services are up and a client gets a page from the database", async () => {
@@ -173,6 +175,7 @@ test("after plan and apply, both services are up and a client gets a page from t
   // The page counts visits in PostgreSQL, and is a 503 without it.
   const status = "curl -s -m 30 -o /dev/null -w '%{http_code}' http://10.77.0.100/ || true";
   await expect.poll(() => run("client", status), slow).toBe("200");
+  expect(await run("db-1", "grep -w token /etc/corosync/corosync.conf")).toContain("token: 5000");
 });
 
 test("a new port rule spreads the clients that only the default host served", async () => {

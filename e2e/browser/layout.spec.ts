@@ -1,6 +1,7 @@
-/** On fake agents: no page is cut off on a phone or a desktop, and the overview's strips and tooltips work. */
+/** On fake agents: every page is readable on a phone, on a desktop and in both themes, and the overview's strips and tooltips work. */
 import { expect, type Page, test } from "@playwright/test";
 import { clippedContent } from "./clipping.ts";
+import { faintText } from "./contrast.ts";
 import { reportFault } from "./fake-fleet.ts";
 import { openPage, paths } from "./pages.ts";
 import { hasLab, signIn } from "./session.ts";
@@ -89,7 +90,7 @@ test("events are sentences that name their subject", async () => {
   await expect(page.getByRole("table")).toContainText("data/sql moved from db-2 to db-1.");
 });
 
-test("no page is cut off, on a phone or on a desktop", async () => {
+test("no page is cut off on a phone or on a desktop, or has faint text in either theme", async () => {
   const all = [...paths];
   for (const [path, prefix] of linkedPages) {
     await open(path);
@@ -107,6 +108,11 @@ test("no page is cut off, on a phone or on a desktop", async () => {
         .catch(async () =>
           found.push(`${path} at ${size.width} px: ${(await clippedContent(page)).join("; ")}`),
         );
+    }
+    for (const colorScheme of ["dark", "light"] as const) {
+      await page.emulateMedia({ colorScheme });
+      await expect(page.locator("html")).toHaveAttribute("data-theme", colorScheme);
+      found.push(...(await faintText(page)).map((text) => `${path} in ${colorScheme}: ${text}`));
     }
   }
   expect(found).toEqual([]);

@@ -1,5 +1,5 @@
 /** Every page of the console, for the tests on fake agents. */
-import { expect, type Page } from "@playwright/test";
+import { expect, type Locator, type Page } from "@playwright/test";
 
 const variants = (path: string, values: readonly string[]): string[] => values.map((value) => path + value);
 
@@ -58,4 +58,9 @@ export async function openPage(page: Page, path: string): Promise<void> {
   await expect(page.locator("[data-link=live]")).toBeAttached();
   await expect(page.locator("h1")).toBeVisible();
   await expect(page.locator("main .animate-pulse")).toHaveCount(0);
+}
+
+/** The page's enabled buttons, except the headers that sort a table, such as "Draining" and "Accepted". */
+export function actionButtons(page: Page): Locator {
+  return page.locator("main :not(thead *)").and(page.getByRole("button", { disabled: false }));
 }

@@ -6,7 +6,7 @@ import { expect, type Locator, type Page, test } from "@playwright/test";
 import { mutate, query } from "../src/system.ts";
 import { reportFault } from "./fake-fleet.ts";
 import { recordMutations, settle } from "./mutations.ts";
-import { openPage, paths } from "./pages.ts";
+import { actionButtons, openPage, paths } from "./pages.ts";
 import { hasLab, signIn } from "./session.ts";
 
 test.skip(hasLab, "needs the fake agents");
@@ -14,6 +14,9 @@ test.describe.configure({ timeout: 300_000 });
 
 const destructive =
   /^(Remove|Revoke|Disconnect|Forget|Reset second|Stop|Drain|Suspend|Disable|Take|Move|Restart|Pause|Evict|Rebuild|Replace machine|Rotate|Fence|Simulate a|Undo|Discard)/;
+/** "Remove host" opens a form that only changes the draft, and a log's "Pause" only stops its refresh. */
+const isHarmless = (path: string, label: string): boolean =>
+  label === "Remove host" || (label === "Pause" && path.endsWith("view=logs"));
 /** CI visits the pages that have such buttons, and the long tests all. */
 const visited = process.env["BULKHEAD_LONG"]
   ? paths
@@ -74,6 +77,7 @@ const labelOf = async (control: Locator): Promise<string> =>
 /** The worst case: the dialog opens in time, with its last button under the pointer. */
 async function doubleClick(control: Locator): Promise<void> {
   await control.click();
+  await expect(dialog(), `the dialog of ${control.toString()} on ${page.url()}`).toBeVisible();
   await dialog().getByRole("button").last().hover();
   await page.mouse.down({ clickCount: 2 });
   await page.mouse.up({ clickCount: 2 });
@@ -100,16 +104,15 @@ test("a double click on any destructive button or menu item only opens its dialo
     await expect(dialog()).toHaveCount(0);
     if (page.url() !== address) await openPage(page, path);
   };
-  /** A form's removal only changes the draft, and "Remove host" opens such a form. */
   const untried = async (path: string, controls: Locator): Promise<string[]> => {
     const labels = await Promise.all((await controls.all()).map(labelOf));
     return [...new Set(labels)].filter(
-      (label) => destructive.test(label) && label !== "Remove host" && !tried.has(`${path} ${label}`),
+      (label) => destructive.test(label) && !isHarmless(path, label) && !tried.has(`${path} ${label}`),
     );
   };
   for (const path of visited.filter((one) => !one.includes("/edit"))) {
     await openPage(page, path);
-    const buttons = page.getByRole("main").getByRole("button", { disabled: false });
+    const buttons = actionButtons(page);
     for (const label of await untried(path, buttons)) {
       const button = buttons.and(page.getByRole("button", { name: label, exact: true })).first();
       await check(path, label, () => doubleClick(button));

@@ -2,7 +2,7 @@
 import { expect, type Locator, type Page, test } from "@playwright/test";
 import { mutate, query } from "../src/system.ts";
 import { settle, withoutRefusals } from "./mutations.ts";
-import { openPage, paths } from "./pages.ts";
+import { actionButtons, openPage, paths } from "./pages.ts";
 import { hasLab, signIn } from "./session.ts";
 
 test.skip(hasLab, "needs the fake agents");
@@ -75,7 +75,7 @@ test("no form shows a validator's text", async ({ browser }) => {
   for (const path of [...visited, ...formPaths, ...incidents.map(({ id }) => `/incidents?incident=${id}`)]) {
     const open = (): Promise<void> => openPage(page, path);
     await open();
-    const buttons = page.getByRole("main").getByRole("button", { name: opener, disabled: false });
+    const buttons = actionButtons(page).and(page.getByRole("button", { name: opener }));
     for (const name of new Set(await buttons.allInnerTexts())) {
       const click = (): Promise<void> =>
         page.getByRole("button", { name: name.trim(), exact: true }).first().click();

@@ -5,7 +5,7 @@ import { deploy } from "../src/fleet.ts";
 import { mutate, query } from "../src/system.ts";
 import { editorText } from "./editor.ts";
 import { reportFault } from "./fake-fleet.ts";
-import { withoutRefusals } from "./mutations.ts";
+import { recordMutations, withoutRefusals } from "./mutations.ts";
 import { openPage } from "./pages.ts";
 import { nodeRow } from "./rows.ts";
 import { account, hasLab, signIn, watch } from "./session.ts";
@@ -218,4 +218,36 @@ test("a database's page terminates a blocker, and Esc keeps a new password on th
     await button("Close").last().click();
     await expect(dialog()).toHaveCount(0);
   }
+});
+
+test("Check the source names a difference, finds none after its fix, and starts no copy", async () => {
+  await mutate("secrets.set", { name: "source", cluster: "data", value: "a password for a fake source" });
+  const follow = 'follow: { hosts: [old.example.org], user: copier, password: "${secret:source}" }';
+  await deploy((yaml) => yaml.replace("type: replicatedPostgresql,", (type) => `${type} ${follow},`));
+  const sent = recordMutations(page);
+  await openPage(page, "/services?id=data/sql");
+  await button("Copy the source").click();
+  await field("Type data/sql to confirm").fill("data/sql");
+  await reportFault("source-differs");
+  await button("Check the source").click();
+  await expect(dialog()).toContainText("The source has a tablespace.");
+  await expect(dialog()).toContainText("Move its tables.");
+  await reportFault("source-matches");
+  await button("Check the source").click();
+  await expect(dialog()).toContainText("Both nodes can copy the source.");
+  await expect(dialog()).not.toContainText("tablespace");
+  expect(sent).toEqual(["databases.planFollow", "databases.planFollow"]);
+});
+
+test("Restart application restarts each host once", { tag: "@long" }, async () => {
+  await deploy((yaml) => yaml.replace("    rules:\n", "    application: { units: [shop] }\n$&"));
+  const sent = recordMutations(page);
+  await openPage(page, "/services?id=web/http");
+  await button("Restart application").click();
+  await expect(dialog()).toContainText("Each host in turn is drained");
+  await dialog().getByRole("button", { name: "Restart", exact: true }).dblclick();
+  await expect(dialog().getByRole("listitem")).toHaveText(Array(3).fill(/^web-\dDone/), { timeout: 120_000 });
+  expect(sent).toEqual(["releases.restart"]);
+  await page.keyboard.press("Escape");
+  await expect(dialog()).toHaveCount(0);
 });

@@ -20,6 +20,8 @@ export type Inputs = inferRouterInputs<AppRouter>;
 export type Outputs = inferRouterOutputs<AppRouter>;
 
 const url = "/trpc";
+/** Asking the agents can take seconds, and would hold up the rest of a batch. */
+const askingAgents = /^(doctor\.report$|nodes\.usage$|databases\.)/;
 
 /** Creates the client, once per page load. */
 export function makeClient() {
@@ -31,8 +33,7 @@ export function makeClient() {
         condition: (operation) => operation.type === "subscription",
         true: httpSubscriptionLink({ url, transformer: superjson }),
         false: splitLink({
-          // Asking the agents can take seconds, and would hold up the rest of its batch.
-          condition: ({ path }) => ["doctor.report", "nodes.usage", "databases.get"].includes(path),
+          condition: ({ path }) => askingAgents.test(path),
           true: httpLink({ url, transformer: superjson }),
           false: httpBatchLink({ url, transformer: superjson }),
         }),

@@ -28,7 +28,7 @@ ${Object.entries(coverage)
 | hung | The server runs, but doesn't answer. | The probe must make it answer: \`http\`, \`https\`, \`tcp\` with \`expect\`, or a script. Without one, Bulkhead notices only [TCP connections that are never accepted](mscs.md#probes). |
 | stalled disk | Writes wait, and none completes. | A group's \`filesystem\` or database makes the service down. Any other local disk is the problem \`disk-stalled\`. ZFS and network file systems are not watched. |
 | full disk | Writes fail. | A \`filesystem\` with less than 1 MB left makes the service degraded. Any other local disk is the problem \`disk-nearly-full\`. |
-| lossy link | The node loses a part of its packets. | A [host](wlbs.md#bad-links) needs a second host. A group needs regular [outside checks](outside-checks.md) without a request, from two observers, and a server that sends no greeting. Its probe only supplies the port. |
+| lossy link | The node loses a part of its packets. | A [host](wlbs.md#bad-links) needs a second host. A group needs regular [outside checks](services.md#outside-checks) without a request, from two observers, and a server that sends no greeting. Its probe only supplies the port. |
 | replaced code | The server's program or a library was replaced after it started. | It is the problem \`server-outdated\` within about 20 s. Scripts and Java classes are not covered. A server that a script or resource agent starts with a cleared environment is found only by its probe's port. |
 `;
 

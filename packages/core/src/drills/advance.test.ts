@@ -120,7 +120,9 @@ describe("a gentle step", () => {
     model.rebootMs = 1e9;
     expect(run()).toMatchObject({
       state: "failed",
-      message: expect.stringMatching(/starts at boot\. db-1 can take over again once it rejoins\.$/),
+      message: expect.stringMatching(
+        /starts at boot\. db-2 took over data\/sql\. db-1 can take over again once it rejoins\.$/,
+      ),
       test: undefined,
     });
     expect(model.node("db-1").standing).toBe("serving");

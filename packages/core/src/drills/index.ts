@@ -1,4 +1,4 @@
-/** Drills: rehearsed failures, what clients saw of them, and what that proves. See docs/guides/drills.md. */
+/** Drills: rehearsed failures, what clients saw of them, and what that proves. See docs/guides/readiness.md. */
 export { advanceDrill, type DrillProgress } from "./advance.ts";
 export { ClientMeter, type Measurement, sampleEveryMs } from "./client-meter.ts";
 export { asPatchRequest, type DrillPlan, type DrillRequest, planDrill } from "./plan.ts";

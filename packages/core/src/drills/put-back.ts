@@ -4,7 +4,7 @@ import type { PairOperation } from "../mscs/index.ts";
 import { noteOutage } from "../patching/advance.ts";
 import { groupsOn, pairsOf, servicesOf } from "../patching/fleet.ts";
 import type { Decision, Progress } from "../patching/progress.ts";
-import { ended, graceMs, notesOf, reconnectMs, type Turn, waiting } from "../patching/turn.ts";
+import { accountOf, ended, graceMs, reconnectMs, type Turn, waiting } from "../patching/turn.ts";
 import { isServed } from "../services/index.ts";
 import { say } from "./messages.ts";
 import type { ResetProgress } from "./reset.ts";
@@ -50,7 +50,10 @@ export function awaitReturn(
   if (!turn.isOverdue(progress, limitMs)) return next ?? waiting(say("awaiting-return", name));
   const member = pairsOf(fleet, machine)[0]?.view?.nodes.find((node) => node.name === name);
   if (member?.pause !== null) return turn.leave(progress, halt);
-  return { ...ended("failed", ...notesOf(progress), halt, say("standby-later", name)), isLeftOut: true };
+  return {
+    ...ended("failed", ...accountOf("failed", progress, halt), say("standby-later", name)),
+    isLeftOut: true,
+  };
 }
 
 /** Groups whose clients fail move back as soon as the pair allows it. If something else has failed, they stay. */

@@ -7,7 +7,7 @@
  * deletes the comparisons that all of those pass.
  *
  * 1. Release 0.6.0, whose hello has no level.
- * 2. Restores that stop at a WAL record, the requests that watch the backup machines, the request `compare`, the fields `application`, `leaveBehind`
+ * 2. Restores that stop at a WAL record, the requests that watch the backup machines, the request `compare`, the fields `application`, `drainIdleS`, `leaveBehind`
  *    and `requireTls`, the secret `databaseTls`, the requests `limitLockWaits`, `activity`, `signal`,
  *    `tunable`, `setPassword` and `retirePassword`, and the commands `node.controllerBackup` and `wlbs.behind`.
  */

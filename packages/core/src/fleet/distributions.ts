@@ -5,7 +5,15 @@
 
 /** Software that a node may be missing. Resource types list their own packages separately. */
 export type Requirement =
-  "pair" | "witness" | "resourceAgents" | "fenceAgents" | "fencing" | "ethtool" | "nftables" | "postgresql";
+  | "pair"
+  | "witness"
+  | "resourceAgents"
+  | "fenceAgents"
+  | "fencing"
+  | "ethtool"
+  | "nftables"
+  | "python"
+  | "postgresql";
 
 /** Space-separated package names, by distribution family. */
 export type PackageNames = Readonly<Record<Distribution["family"], string>>;
@@ -63,6 +71,7 @@ const debian: Distribution = {
     fencing: "sbd fence-agents ipmitool openssh-client",
     ethtool: "ethtool",
     nftables: "nftables",
+    python: "python3-minimal",
     postgresql: "postgresql",
   },
   lacksFenceAgents: [],
@@ -168,6 +177,7 @@ const redhat: Distribution = {
     fencing: "sbd fence-agents-ipmilan fence-agents-vmware-rest fence-agents-virsh ipmitool",
     ethtool: "ethtool",
     nftables: "nftables",
+    python: "python3",
     // The second has pg_waldump.
     postgresql: "postgresql-server postgresql-contrib",
   },
@@ -190,6 +200,7 @@ const suse: Distribution = {
     witness: "corosync-qnetd mozilla-nss-tools openssl",
     fenceAgents: "fence-agents",
     fencing: "sbd fence-agents ipmitool",
+    python: "python3-base",
   },
 };
 

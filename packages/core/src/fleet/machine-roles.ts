@@ -1,6 +1,6 @@
 /** The roles that an enrollment token can carry. A role only decides how the install script prepares the machine. */
 import type { Requirement } from "./distributions.ts";
-import { backupPort, termPort } from "./witness-policy.ts";
+import { backupPort, copyPort, termPort } from "./witness-policy.ts";
 
 export const machineRoleNames = ["front", "postgresql", "pair", "witness"] as const;
 export type MachineRole = (typeof machineRoleNames)[number];
@@ -14,7 +14,12 @@ interface RoleNeeds {
 }
 
 export const machineRoles: Record<MachineRole, RoleNeeds> = {
-  front: { title: "front host", service: "wlbs", packages: ["nftables", "ethtool"], tcpPorts: [80, 443] },
+  front: {
+    title: "front host",
+    service: "wlbs",
+    packages: ["nftables", "ethtool", "python"],
+    tcpPorts: [80, 443],
+  },
   postgresql: {
     title: "PostgreSQL node",
     service: "mscs",
@@ -22,7 +27,12 @@ export const machineRoles: Record<MachineRole, RoleNeeds> = {
     tcpPorts: [5432, backupPort],
   },
   pair: { title: "pair node with fencing", service: "mscs", packages: ["pair", "fencing"], tcpPorts: [] },
-  witness: { title: "witness", service: "witness", packages: ["witness"], tcpPorts: [termPort, backupPort] },
+  witness: {
+    title: "witness",
+    service: "witness",
+    packages: ["witness"],
+    tcpPorts: [termPort, backupPort, copyPort],
+  },
 };
 
 /** For a machine that has no service yet. */

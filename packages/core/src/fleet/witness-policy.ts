@@ -19,3 +19,6 @@ export const termKeysFile = "/etc/corosync/bulkhead-witness.pem";
 
 /** Where the machines of a backup repository run pgBackRest's server. An admin's own server may have its usual port, 8432. */
 export const backupPort = 5405;
+
+/** Where a backup machine serves the copy of its first database. Those of further databases have the following ports. */
+export const copyPort = 5406;

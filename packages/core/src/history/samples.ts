@@ -5,7 +5,7 @@ const minuteMs = 60_000;
 const hourMs = 60 * minuteMs;
 const dayMs = 24 * hourMs;
 
-/** Documented in docs/guides/database.md. */
+/** Documented in docs/guides/controller.md. */
 export const historyRetention = {
   /** Older samples are averaged per hour. */
   minutesMs: 7 * dayMs,

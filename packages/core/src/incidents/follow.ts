@@ -5,7 +5,7 @@
 import { placeId } from "../problems/index.ts";
 import { isOutage } from "./outages.ts";
 import { type Incident, type IncidentProblem, type PlacedAlert, problemsPerIncidentMax } from "./types.ts";
-import { withWordings } from "./wordings.ts";
+import { withWordings, wordingOf } from "./wordings.ts";
 
 /** An incident closes after this long without problems, so that a flapping node is one incident. */
 export const closeAfterMs = 30_000;
@@ -97,10 +97,10 @@ function update(
     .slice(0, room)
     .map((alert) => {
       const old = latest.get(alert.key);
-      return recorded({
-        ...alert,
-        since: old ? Math.max(alert.since, old.endedAt ?? old.beganAt) : alert.since,
-      });
+      const since = old ? Math.max(alert.since, old.endedAt ?? old.beganAt) : alert.since;
+      const problem = recorded({ ...alert, since });
+      // Its start can be backdated, but the timeline must have its words after those that they replace.
+      return old?.endedAt === null ? { ...problem, wordings: [wordingOf(problem, now)] } : problem;
     });
   // Version 0.2 could store several open entries with one key. All of them must end, or the incident would never close.
   const kept = before.troubles.map((old) =>

@@ -154,6 +154,23 @@ it("keeps an outage apart from what its problem was before and afterward", () =>
   ]);
 });
 
+it("tells of a backdated outage after the partial one that it replaces, which was never resolved", () => {
+  const partial = trouble("sql", 2_000, { message: "some fail", service: { ...service, isPartial: true } });
+  const { open } = play([
+    [2_000, [partial]],
+    [5_000, [{ ...partial, message: "most fail" }]],
+    [8_000, [{ ...partial, message: "all fail", service, since: 0 }]],
+    [9_000, []],
+  ]);
+  const steps = timelineOf(open[0]!, [], []);
+  expect(steps.map((step) => `${step.at} ${step.what} ${"trouble" in step && step.trouble.text}`)).toEqual([
+    "2000 began some fail",
+    "5000 began most fail",
+    "8000 began all fail",
+    "9000 ended all fail",
+  ]);
+});
+
 it("names its place", () => {
   expect(placeText({ place })).toBe("Pair data");
   expect(placeText({ place: { kind: "wall", name: "wall" } })).toBe("The wall");

@@ -2,6 +2,7 @@
 
 import type { AuditEvent } from "../audit/index.ts";
 import { duration } from "../format/format.ts";
+import { isOutage } from "./outages.ts";
 import type { Incident, IncidentProblem } from "./types.ts";
 import { withoutNumbers, wordingsOf } from "./wordings.ts";
 
@@ -22,13 +23,24 @@ export function timelineOf<Deed extends AuditEvent, Notice extends { at: number 
     ...troubles.flatMap(changesOf),
     ...oncePerOperation(deeds).map((deed) => ({ at: deed.at, what: "done" as const, deed })),
     ...notices.map((notice) => ({ at: notice.at, what: "told" as const, notice })),
-    ...troubles.flatMap((trouble) =>
-      trouble.endedAt === null ? [] : [{ at: trouble.endedAt, what: "ended" as const, trouble }],
+    ...troubles.flatMap((problem, _, all) =>
+      problem.endedAt === null || becameOutage(problem, all)
+        ? []
+        : [{ at: problem.endedAt, what: "ended" as const, trouble: problem }],
     ),
     ...(acknowledged ? [response(acknowledged.at, `${acknowledged.by} acknowledged the incident.`)] : []),
     ...notes.map(({ at, by, text }) => response(at, `${by} added a note: ${text}`)),
   ];
   return steps.toSorted((a, b) => a.at - b.at);
+}
+
+/** An outage that replaces a lesser problem does not resolve it. */
+function becameOutage(problem: IncidentProblem, all: readonly IncidentProblem[]): boolean {
+  const { key, endedAt } = problem;
+  return (
+    !isOutage(problem) &&
+    all.some((next) => next.key === key && isOutage(next) && next.wordings?.[0]?.at === endedAt)
+  );
 }
 
 /** Only the last change has the fix, because the earlier ones are over. Words and evidence are not repeated while a problem lasts. */

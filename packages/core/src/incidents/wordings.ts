@@ -2,7 +2,7 @@
 import { isSameJson } from "../fleet/index.ts";
 import { type IncidentProblem, type Wording, wordingsPerProblemMax } from "./types.ts";
 
-const wordingOf = ({ code, severity, text, evidence }: IncidentProblem, at: number): Wording => ({
+export const wordingOf = ({ code, severity, text, evidence }: IncidentProblem, at: number): Wording => ({
   at,
   ...(code && { code }),
   severity,

@@ -1,4 +1,5 @@
 import { beforeEach, describe, expect, it } from "vitest";
+import type { OutsideSummary, Service } from "../services/index.ts";
 import { patchOrder } from "./plan.ts";
 import type { Phase } from "./progress.ts";
 import { ModelFleet } from "./testing/model-fleet.ts";
@@ -287,6 +288,63 @@ it("maintenance waits for the admin, and then for the machine", () => {
   const message = "db-1 is back in service. db-2 runs data/sql and data/queue.";
   expect(model.run("db-1", { update: "manual" })).toMatchObject({ state: "done", message });
   expect(actions()).toEqual(["mscs.pause", "mscs.resume"]);
+});
+
+describe("the end of a host's maintenance", () => {
+  const passing: OutsideSummary = { state: "passing", hint: null, uncovered: [] };
+  /** The result, and for how long the model's host was watched after its return. */
+  function finish(change: (service: Service) => Service, update: "manual" | "none" = "manual") {
+    if (update === "manual") model.run("web-1", { update });
+    const fleet = model.fleet.bind(model);
+    model.fleet = () => ({
+      ...fleet(),
+      services: fleet().services.map((one) => (model.progress?.phase === "verify" ? change(one) : one)),
+    });
+    model.isFinished = true;
+    let returnedAt = 0;
+    const { state } = model.run(
+      "web-1",
+      { update },
+      during("verify", () => (returnedAt = model.now)),
+    );
+    return { state, watchedMs: model.now - returnedAt };
+  }
+  const checked = (service: Service): Service => ({ outside: passing, ...service });
+
+  it.each([0, 4_000])("follows the outside checks, if they need %i ms", (ms) => {
+    model.outsideMs = ms;
+    expect(finish(checked)).toEqual({ state: "done", watchedMs: ms + 1_000 });
+  });
+
+  it("takes the host out again if they fail", () => {
+    model.outsideMs = 4_000;
+    model.onSend = (action) => (model.node("web-1").isFirewalled = action === "wlbs.start");
+    expect(finish(checked).state).toBe("failed");
+    expect(model.node("web-1").standing).not.toBe("serving");
+  });
+
+  it.each<[string, (service: Service) => Service]>([
+    ["no observer checks it", (one) => ({ ...one, outside: { ...passing, state: "unchecked" } })],
+    ["no check has reached it", (one) => ({ ...one, outside: { ...passing, uncovered: ["web-1"] } })],
+    [
+      "it has no clients yet",
+      (one) =>
+        checked({ ...one, nodes: one.nodes.map((n) => (n.node === "web-1" ? { ...n, share: 0 } : n)) }),
+    ],
+    [
+      "an earlier release has begun the job",
+      (one) => {
+        delete model.progress?.owned;
+        return checked(one);
+      },
+    ],
+  ])("watches the host if %s", (_, change) => {
+    expect(finish(change)).toEqual({ state: "done", watchedMs: 11_000 });
+  });
+
+  it("differs from a patch run, which watches the host before it takes the next one", () => {
+    expect(finish(checked, "none")).toEqual({ state: "done", watchedMs: 11_000 });
+  });
 });
 
 describe("an update that firewalls a host", () => {

@@ -2,10 +2,10 @@
 import type { Depth } from "../evidence/index.ts";
 import { type Message, paragraph, verbatim } from "../fleet/index.ts";
 import { failsFromOutside } from "../services/index.ts";
-import { canDrain, type Machine, pairsOf, servicesOf } from "./fleet.ts";
+import { canDrain, type Machine, pairsOf, servicesOf, takesClients } from "./fleet.ts";
 import { say } from "./messages.ts";
 import type { Action, Decision, Progress } from "./progress.ts";
-import { ended, graceMs, notesOf, reconnectMs, type Turn, waiting } from "./turn.ts";
+import { accountOf, ended, graceMs, reconnectMs, type Turn, waiting } from "./turn.ts";
 
 /** Everything must be as before for this long, before the next machine is taken. */
 const steadyMs = 10_000;
@@ -53,15 +53,35 @@ function returnAction(machine: Machine, { before }: Progress): Action | null {
   return machine.role === "wlbs" ? "wlbs.start" : "mscs.resume";
 }
 
-export function verify(
-  turn: Turn,
-  progress: Progress,
-  proof: { steadyMs: number; depth: Depth } = { steadyMs, depth: "state" },
-): Decision {
+interface Proof {
+  steadyMs: number;
+  depth: Depth;
+}
+
+/** No machine follows a maintenance, so it can end as soon as clients are known to be served. */
+function usualProof(turn: Turn, progress: Progress): Proof {
+  const isProven = turn.input.settings.update === "manual" && servesObservers(turn, progress);
+  return { steadyMs: isProven ? 0 : steadyMs, depth: "state" };
+}
+
+/** Whether a host has the clients of all its former services again, and an outside check of each has reached it. */
+function servesObservers({ input: { fleet, machine } }: Turn, { owned = [] }: Progress): boolean {
+  const proven = servicesOf(fleet, machine).filter(
+    (service) =>
+      takesClients(service, machine) &&
+      service.outside?.state === "passing" &&
+      !service.outside.uncovered.includes(machine.name),
+  );
+  return (
+    machine.role === "wlbs" && owned.length > 0 && owned.every((id) => proven.some((one) => one.id === id))
+  );
+}
+
+export function verify(turn: Turn, progress: Progress, proof: Proof = usualProof(turn, progress)): Decision {
   const { machine, settings } = turn.input;
   const halt = verbatim(progress.halt);
   const end = (state: "done" | "failed" | "canceled", why: Message | null = null): Decision =>
-    ended(state, ...notesOf(progress), why, ...finalState(turn, progress));
+    ended(state, ...accountOf(state, progress, why), ...finalState(turn, progress));
   const isBack = progress.before !== "serving" || machine.standing === "serving";
   if (isBack && halt !== null) return end("failed", halt);
   const fault = turn.newFaults(progress.known)[0]?.text ?? null;

@@ -43,10 +43,12 @@ function replicaAddressIds(pairs: readonly PairState[]): string[] {
 /** A state includes the faults of all milder ones, so that a recovery never looks like a new fault. */
 function serviceFaults(service: Service): Fault[] {
   const { id, cluster, state, cause, affectsClients, isPlanned } = service;
+  // The next attempt of an overdue probe decides whether there is a fault.
+  const isUnknown = state === "unknown" && cause !== "unchecked" && cause !== "probe-overdue";
   const levels = [
     ...(state === "down" ? ["down"] : []),
     ...(affectsClients ? ["clients"] : []),
-    ...(affectsClients || (state === "unknown" && cause !== "unchecked") ? ["unknown"] : []),
+    ...(affectsClients || isUnknown ? ["unknown"] : []),
   ];
   if (isPlanned) return [];
   const text = say("service", service);

@@ -208,6 +208,10 @@ export function canDrain({ role }: Pick<Machine, "role">): boolean {
   return role === "wlbs" || role === "mscs";
 }
 
+export function takesClients({ nodes }: Service, { name }: Machine): boolean {
+  return nodes.some(({ node, share }) => node === name && share > 0);
+}
+
 export function servicesOf({ services }: PatchFleet, { clusters }: Machine): Service[] {
   return services.filter(({ cluster }) => clusters.includes(cluster));
 }

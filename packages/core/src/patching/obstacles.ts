@@ -1,4 +1,4 @@
-/** The safety check: why a machine cannot be taken out of service now. See docs/guides/jobs.md. */
+/** The safety check: why a machine cannot be taken out of service now. See docs/guides/operate.md. */
 
 import { fixBy } from "../fixes/fix.ts";
 import {

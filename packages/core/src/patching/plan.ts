@@ -12,7 +12,7 @@ import {
   serviceList,
 } from "../fleet/index.ts";
 import { duration } from "../format/format.ts";
-import { reindexText } from "../mscs/index.ts";
+import { postgresResources, reindexText } from "../mscs/index.ts";
 import { replicaAddresses } from "../mscs/resources/replica-address.ts";
 import { canDrain, groupsOn, lossesOf, type Machine, type PatchFleet, pairsOf } from "./fleet.ts";
 import { keepalivedEffect } from "./keepalived.ts";
@@ -122,7 +122,7 @@ const say = defineMessages({
   pooled: (services: string[]) =>
     `The clients of ${formatList(services)} stay connected to PgBouncer, unless it is in session mode.`,
   unprotected: () => "The pair is not protected meanwhile.",
-  reindex: (node: string) => reindexText(node),
+  reindex: (node: string, isReplicated: boolean) => reindexText(node, isReplicated),
 });
 
 /** Clocks differ, and an admin needs time to read the plan. */
@@ -243,6 +243,11 @@ function effectOf(
     offline,
     say("unprotected"),
     ...lossesOf(fleet, machine, { groups }),
-    pair?.protection.awaitsUpgrade === name && say("reindex", peer),
+    pair?.protection.awaitsUpgrade === name &&
+      say(
+        "reindex",
+        peer,
+        postgresResources(pair).every(({ resource }) => resource.type === "replicatedPostgresql"),
+      ),
   );
 }

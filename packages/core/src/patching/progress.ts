@@ -19,6 +19,8 @@ export interface Progress {
   /** IDs of the services of its clusters that served their clients, and of those that worked on this machine. */
   served: string[];
   worked: string[];
+  /** Those of `worked` whose clients it took. */
+  owned?: string[];
   /** Keys of the defects that the machine had after its drain. A server that listens only on a virtual IP then fails its probe. */
   defects: string[];
   /** Keys of the machine's `cutOffs` from before its drain. */
@@ -111,8 +113,8 @@ export interface Streak {
 export const emptyWatch: Watch = { reply: null, report: null, streaks: {}, observation: null, outage: null };
 
 export type Decision =
-  /** `observe` asks for an `Observation`, unless one is in progress. */
-  | { kind: "wait"; text: Message; isBlocked: boolean; observe?: Depth }
+  /** `observe` asks for an `Observation`, unless one is in progress. `pauseMs` replaces the usual pause until the next turn. */
+  | { kind: "wait"; text: Message; isBlocked: boolean; observe?: Depth; pauseMs?: number }
   | { kind: "send"; action: Action; group?: string }
   | { kind: "store"; progress: Progress }
   /** `pending` gives up the cluster's lock, to continue later or never. `isLeftOut`: the run leaves the machine out of service. */

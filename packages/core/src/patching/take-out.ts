@@ -3,7 +3,7 @@ import { type Message, paragraph, type Refusal } from "../fleet/index.ts";
 import { failsFromOutside } from "../services/index.ts";
 import { workerFinishMaxMs } from "../wlbs/index.ts";
 import { baselineOf } from "./faults.ts";
-import { canDrain, groupsOn, servicesOf } from "./fleet.ts";
+import { canDrain, groupsOn, servicesOf, takesClients } from "./fleet.ts";
 import { say } from "./messages.ts";
 import { disruptionOf, obstacleTo } from "./obstacles.ts";
 import type { Decision, Progress } from "./progress.ts";
@@ -35,6 +35,7 @@ function firstProgress({ input: { fleet, machine, now } }: Turn): Progress {
     before: machine.standing === "draining" ? "out" : machine.standing,
     ...baselineOf(fleet, machine),
     worked: worked.map(({ id }) => id),
+    owned: worked.filter((service) => takesClients(service, machine)).map(({ id }) => id),
     defects: [],
     ...(machine.cutOffs && { cutOffs: machine.cutOffs.map(({ key }) => key) }),
     bootId: null,

@@ -191,13 +191,22 @@ export class Turn {
     const isFinal = !(isUndoable && progress.isChanged);
     const isLeftOut = canDrain(machine) && progress.before === "serving" && machine.standing !== "serving";
     return {
-      ...ended(state, ...notesOf(progress), why, isLeftOut && isFinal ? say("left-out", machine) : null),
+      ...ended(
+        state,
+        ...accountOf(state, progress, why),
+        isLeftOut && isFinal ? say("left-out", machine) : null,
+      ),
       isLeftOut,
     };
   }
 }
 
-export const notesOf = ({ notes }: Progress): Message[] => notes.map((note) => verbatim(note));
+/** The sentences of a step's result. A failure leads with its cause, or the first note would be taken for it. */
+export function accountOf(state: End["state"], { notes }: Progress, why: Message | null): (Message | null)[] {
+  const events = notes.map((note) => verbatim(note));
+  return state === "failed" ? [why, ...events] : [...events, why];
+}
+
 export const waiting = (text: Message): Wait => ({ kind: "wait", text, isBlocked: false });
 export const blocked = (text: Message): Wait => ({ kind: "wait", text, isBlocked: true });
 

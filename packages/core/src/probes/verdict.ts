@@ -27,6 +27,8 @@ export interface ProbeState {
   /** The result that `text` describes. */
   isTimeout?: true | undefined;
   isGatewayError?: true | undefined;
+  /** The latest attempt has timed out, but `health` has not followed yet. */
+  isOverdue?: true | undefined;
 }
 
 /** The state before the first result. */
@@ -49,7 +51,7 @@ export function nextProbeState(
   if (observed === health || (health === "unknown" && outcome.ok)) return changed;
   const against = state.against + 1;
   const needed = outcome.ok ? rise : fall;
-  return against >= needed ? changed : { ...state, against, unasked: null };
+  return against >= needed ? changed : { ...state, against, unasked: null, isOverdue: isTimeout };
 }
 
 export interface JointVerdict {
@@ -59,6 +61,8 @@ export interface JointVerdict {
   unasked: string | null;
   /** See `RuleView.isProbeOnTrial`. */
   isOnTrial: boolean;
+  /** See `RuleView.isProbeOverdue`. */
+  isOverdue?: true;
   failure?: { probe: number; isTimeout: boolean; isGatewayError?: true };
 }
 
@@ -86,6 +90,7 @@ export function jointVerdict(probes: readonly JudgedProbe[]): JointVerdict | nul
         ...(first.state.isGatewayError && { isGatewayError: true }),
       },
     }),
+    ...(health === "healthy" && probes.some(({ state }) => state.isOverdue) && { isOverdue: true }),
     health,
     text: joined(deciding, "text"),
     unasked: joined(probes, "unasked"),

@@ -35,6 +35,20 @@ describe("a host", () => {
     expect(model.now).toBeLessThan(12_000);
   });
 
+  it("is asked about its script often at first, and then once a second", () => {
+    const model = releasing();
+    const { advance } = model;
+    const pauses: number[] = [];
+    model.updateMs = 13_000;
+    model.advance = (progress, input) => {
+      const next = advance(progress, input);
+      if (next.decision.kind === "wait" && next.decision.pauseMs) pauses.push(next.decision.pauseMs);
+      return next;
+    };
+    model.run("web-1", releaseDefaults);
+    expect(pauses).toEqual([100, 100, 200, 300, 400, 500, 600, 700, 800, 900, 1_000, 1_000, 1_000]);
+  });
+
   it("stays drained if only a new attempt shows that its probe fails", () => {
     const model = releasing();
     model.onHealthCheck = () => (model.node("web-1").isBroken = model.progress?.phase === "recover");
@@ -52,6 +66,13 @@ describe("a host", () => {
       defects: name === "web-1" ? { "web/http": verbatim("502") } : {},
     });
     expect(model.run("web-1", releaseDefaults)).toMatchObject({ state: "failed", isLeftOut: true });
+  });
+
+  it("names the cause of its failure before a drain's timeout", () => {
+    const model = releasing();
+    model.node("web-1").connections = 100;
+    model.onSend = (action) => (model.node("web-1").isFirewalled ||= action === "patch.start");
+    expect(model.run("web-1", releaseDefaults).message).toMatch(/^web.*\. The drain timed out with/);
   });
 
   it("is taken out again if its clients fail", () => {

@@ -1,5 +1,5 @@
 /** Decides the next thing that a release does with one host. The drain, the return and the last check are those of a patch run. */
-import { paragraph, verbatim } from "../fleet/index.ts";
+import { paragraph, pollPauseMs, verbatim } from "../fleet/index.ts";
 import { noteOutage, takeTurn } from "../patching/advance.ts";
 import { giveBack, newDefect, noteFailingClients, verify, withdraw } from "../patching/bring-back.ts";
 import { baselineOf } from "../patching/faults.ts";
@@ -129,7 +129,7 @@ function afterDrain(decision: Decision, { failing = [] }: Progress, { undoes }: 
 }
 
 function install(turn: Turn, progress: Progress, installation: Installation): Decision {
-  const { machine, settings } = turn.input;
+  const { machine, settings, now } = turn.input;
   const { version, report } = installation;
   const { name } = machine;
   if (report === null)
@@ -150,9 +150,10 @@ function install(turn: Turn, progress: Progress, installation: Installation): De
   if (!progress.isUnderway) return turn.enter(progress, "update", { isUnderway: true });
   // The node kills the script at its timeout, and reports that as a failure.
   const limitMs = settings.updateTimeoutS * 1000 + reconnectMs;
-  return turn.isOverdue(progress, limitMs)
-    ? turn.leave(progress, sayRelease("install-overdue", name, limitMs))
-    : waiting(sayRelease("installing", version));
+  if (turn.isOverdue(progress, limitMs))
+    return turn.leave(progress, sayRelease("install-overdue", name, limitMs));
+  // A node does not announce the end of its script.
+  return { ...waiting(sayRelease("installing", version)), pauseMs: pollPauseMs(now - progress.since) };
 }
 
 function start(turn: Turn, progress: Progress, { version, undoes }: Installation): Decision {

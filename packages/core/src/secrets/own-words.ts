@@ -4,7 +4,7 @@ PgBouncer
 PostgreSQL
 abandon able about above absent absolute
 accept acceptable acceptance accepted accepting accepts access accessible accident accompany according account accounts accurate acknowledge acknowledged acknowledges acks acls action actions active activity actor acts
-added adding addr address addresses adds adjacent adjust admin administered administrative administrator admins admit admits admitted adopt adopted adopting adoption adopts advanced advertisement advice advised advisory
+added adding addr address addresses adds adjacent adjust admin administered administrative administrator admins admission admit admits admitted adopt adopted adopting adoption adopts advanced advertisement advice advised advisory
 affect affected affects afffile affinity after afterward afterwards
 again against agent agents agree agreed
 ahead ahosts
@@ -25,7 +25,7 @@ blacklist blind blkid block blocked blocker blocking blocks
 board body bolt bond boolean boot booted both
 brace braces brackets break breaks bridge briefly bring bringing brings broadcast broke broken broker brought browser browsers
 btrfs
-bucket buckets buffer build built bulk bulkhead bundle bundled bundles busy button
+bucket buckets buffer build built builtin bulk bulkhead bundle bundled bundles busy button
 bypass byte bytes
 cable cables cabling cache cached calendar call called calls cancel canceled canceling cancels candidate cannot canonical capabilities card cards carriage carried carrier carries carry cascade case cast catch catches catching category caught cause causes
 cells cert certain certificate certificates certutil
@@ -34,14 +34,14 @@ chain chains challenge change changed changes changing channel character charact
 cibadmin circular
 claim claimed claims clashes class classes clean cleaning cleanly clear cleared clearing clears client clients clientspec clock clocks clone cloned clones close closed closes closing cloud clouds cluster clustered clusters
 cmdline
-code codes collation collations collcollate collctype colleague collector colliculocale colllocale collname collnamespace collocated collprovider colon colons column columns combine come comes comm comma command commands commas comment comments commit commits committed committing common communicate compare compared compares comparison compatible compiler complete completed completely completes completion compose compress compute concerns concurrently conda condition conditions conf config configuration configurations configure configured confirm confirmation confirmations confirmed confirming conflict conflicts confuse connamespace connect connected connecting connection connections connects conntrack consecutive consensus considered considers consist consistent console const constraint constraints consumer contact contacts contain container containing contains content contents context continue continued continues continuing continuous contrib control controller controllers controls conv converge converged convergence convergences converging convert converted cookie cookies coordinator coordinators copied copies copy copying core coroqnetd corosync correct corrupt corrupted cost costs could count counted counter counters counting counts cover covered covers
+code codes collation collations collcollate collctype colleague collect collector colliculocale colllocale collname collnamespace collocated collprovider colon colons column columns combine come comes comm comma command commands commas comment comments commit commits committed committing common communicate compare compared compares comparison compatible compiler complete completed completely completes completion compose compress compute concerns concurrently conda condition conditions conf config configuration configurations configure configured confirm confirmation confirmations confirmed confirming conflict conflicts confuse conname connamespace connect connected connecting connection connections connects conntrack conrelid consecutive consensus considered considers consist consistent console const constraint constraints consumer contact contacts contain container containing contains content contents context continue continued continues continuing continuous contrib control controller controllers controls contype conv converge converged convergence convergences converging convert converted converts cookie cookies coordinator coordinators copied copies copy copying core coroqnetd corosync correct corrupt corrupted cost costs could count counted counter counters counting counts cover covered covers
 crash crashed crawl create created createdb createrole creates creating credential credentials critical crmd cross crosses
 cups cupsd cure curl current cursor custom cutover
 cycle
-daddr daemon daemons daily damage damaged dash dashes data database databases datagram datagrams datallowconn datcollate datcollversion datconnlimit datctype datdba date daticulocale datistemplate datlocale datlocprovider datname days
+daddr daemon daemons daily damage damaged dash dashes data database databases datacl datagram datagrams datallowconn datcollate datcollversion datconnlimit datctype datdba date daticulocale datistemplate datlocale datlocprovider datname days
 dbname dbus
 dead deadline deadman deaf debian debug decide decides decision declaration declare declared declares decompress decrypted dedicated deep deeply default defaults defect deferred define defined defines definition degraded delay delayed delaying delays delegate delete deleteall deleted deliver delivered deliveries delivery demand demote demoted demoting demotion denied denies depend dependencies dependency dependent depends deploy deployed deploying deployment deployments deploys depth derive derived desc describe described describes description destination destroy destroying destroys detached detail details detect detected detection determine determines deviation device devices
-dictfile dictionaries dies diff differ difference differences different differential differently differs digest digests digit digits direct direction directive directives directly director directories directors directory dirname disable disabled disables discard discarded discarding disconnected disconnects discovery disk disks dispatcher display disrupt dist distinct distinguish distributed distribution diverged divided
+dictfile dictionaries dies diff differ difference differences different differential differently differs digest digests digit digits direct direction directive directives directly director directories directors directory dirname disable disabled disables discard discarded discarding disconnect disconnected disconnects discovery disk disks dispatcher display disrupt dist distinct distinguish distributed distribution diverged divided
 dmsetup
 dnat
 docs doctor document does doesn doing domain done dots double doubt down download downloaded downloading downtime
@@ -73,7 +73,7 @@ ffff ffsplit
 field fields fifo file filename files filesystem fill filled filling fills filter filtered filtering filters final find findings findmnt finds fingerprint finish finished finishes finishing fire firewall firewalld firewalls first five fixed fixes
 flag flags fleet floating flock flood floods flow flush flushed flushes flushing
 follow followed follower followers following follows font force forced forces forcing foreground foreign forget forgot forgotten form format formed former forming forms forward forwarded forwarding forwards found four fourth
-fraction frag fragments frame frames free fresh friday from front frozen
+fraction frag fragments frame frames free freed fresh friday from front frozen
 fsck fsfreeze fsid fstab fstype fsync
 full fully function functions fuser future
 fwmark
@@ -82,7 +82,7 @@ generate generated generates generation generic gentle getconf getent gets getti
 gids give given gives
 glibc global globally
 goal goes gone good goto
-grace grant greeting grep group grouped groupmod groups grow growing
+grace grant grantee grants greeting grep group grouped groupmod groups grow growing
 gssencmode
 guard guarded guess guide guides
 gzip
@@ -117,14 +117,14 @@ kubernetes
 label labels lack lacks lane lang lapsed large larger last lasts latched late later latest launched layout
 ldapsearch
 lead leading leads learn learning learns lease leased leases least leave leaves leaving left length lengthen less lets letter letters level levels
-libdir libraries library libvirt lifeline lifetime lift like limit limited limits linbit line lineage lines link linked linkinfo linking linknumber links linux list listed listen listener listening listens lists little live
+libc libdir libraries library libvirt lifeline lifetime lift like limit limited limits linbit line lineage lines link linked linkinfo linking linknumber links linux list listed listen listener listening listens lists little live
 lladdr
 load loadavg loaded loads local locale locales localhost locally location lock locked locks locktype logfile logged logging logical login logins logoff logon logout logs long longdesc longer longest look looked looks lookup loop loopback loops lose loses losing loss lossy lost lower lowered lowest
 lsblk
 lthreshold
 machine machines maddr made mail main maintain maintenance major majority make makecache makes making malformed mamba manage managed management manager manages managing mandatory mangle manual manually many mappings maps mark marked marks mask masked masks master masterauth match matched matches matching matter mattermost matters maximum maxmemory maybe
 mean means meant meantime meanwhile measured media medium member members membership memberships memcached meminfo memory mentioning mentions merge merges message messages meta metadata metal method metric metrics
-micromamba microsoft migrate migrated migrating migration migrations milliseconds mine minimal minimum minority minute minutes mirror mirrors misaddressed misc misconfigured mismatch miss missed missing misspelled mistake
+micromamba microsoft migrate migrated migrating migration migrations milliseconds mine minimal minimum minor minority minute minutes mirror mirrors misaddressed misc misconfigured mismatch miss missed missing misspelled mistake
 mkdir mkfifo mkfs
 mode model modes modified modify modprobe module modules moment monday monitor monitored monitoring monitors more mosquitto most mount mounted mountinfo mountpoint mounts move moved moves moving mozilla
 mscs
@@ -137,7 +137,9 @@ near nearly need needed needrestart needs neigh neighbor neither nested netdev n
 nftables
 nginx
 nice nightly
-noatime nobody nobypassrls nocreatedb nocreaterole nodad node nodeid nodes noeviction none nonexistent nopreempt noreplication noreverse nosniff nosuperuser note notes nothing notice noticed notices notification notifications notified notify nowayout nowhere
+noatime nobody nobypassrls nocreatedb nocreaterole nodad node nodeid nodes noeviction nologin none nonexistent nopreempt noreplication noreverse nosniff nosuperuser note notes nothing notice noticed notices notification notifications notified notify nowayout nowhere
+nproc
+nspname
 null number numbers
 nvpair
 object objects observer observers obstacle
@@ -157,9 +159,9 @@ pacemaker pacemakerd package packages packet packets page pages pair pairs parag
 peer peers pending people percent perform performed period periods perl permanent permanently permission permissions permits permitted persistence persistent persists person
 pgbackrest pgbouncer pgctl pgdata pgpass pgport pgrep pgsql
 phase phrase physical physically
-pick picked picks pidof ping pings pinned pipe
+pick picked picks pidof ping pings pinned pipe pipefail
 pkey pkttype
-place placed placeholder placeholders placement places plain plan plane planned plans platform play plpgsql plug plugs plural plus
+place placed placeholder placeholders placement places plain plan plane planned planner plans platform play plpgsql plug plugs plural plus
 point points policies policy pong pool pooler pooling pools port portable ports pose position posix possible possibly post postgres postgresql postmaster postponed postrouting posts power powered
 prediction preempt prefer preference preferred prefers prefix preloaded prepare prepared preparing prerequisite prerequisites prerouting present preset prevent prevents preview previous primaries primary primitive print printable printed printenv printers printf prints priorities priority private privilege privileges probably probe probed probes problem problems proc procedure proceed process processes processors produces production profile program programs progress project prometheus promiscuous promotable promote promoted promoting promotion prompt prompted prompting proof properties property proportion proposal proposed proposes proposing protect protected protection proto protocol protocols proved proven provide provided provider provides proving proxies proxmox proxy
 psmisc psql
@@ -169,7 +171,7 @@ qemu
 qnetd
 qualified quarter queried querier queries query question queue queued queues quick quiet quit quorum quot quota quote quoted quotes
 rabbitmq race raise raised raises rand random range ranges rank ranks rate ratio
-reach reachable reached reaches reaching react read readable readiness reading readings readlink readonly reads ready real really realpath reapplied reason reasons reboot rebooted rebooting reboots rebuild rebuilt recall receipt receive received receiver receives receiving recent reception recheck recognize recommended reconfigured reconnect reconnected reconnects recopy record recorded records recover recovered recovering recovers recovery recur recursive redhat redirect redirects redis redistribution redo redundancy refer reference references refers refresh refreshing refusal refusals refuse refused refuses refusing regained regardless regex region registered regular rehearse reindex reindexdb reinstalled reject rejected rejecting rejection rejects rejoin rejoined rejoins relative release released releases releasing relkind relname relnamespace reload reloaded reloading reloads relpersistence remain remaining remains remember remote removal remove removed removes removing rename renamed renaming render renew renewal renewals renewed renewer renewing renumbered reopening reordered reorders repair repaired repeat repeatable repeated replace replaced replacement replaces replacing replay replayed replaying replica replicate replicated replication replies reply repo repoquery report reported reporting reports repositories repository represent represented request requested requests require required requirements requirepass requires requiressl reserve reserved reset resets resetting resolution resolve resolved resolvers resolves resource resources respond responded responding responds response responses rest restart restarted restarting restarts restore restorecon restored restores restoring result results resume resumed resumes resuming retained retire retired retried retries retrieved retry retrying return returned returning returns retype reuse reverse reversed revert reverted review reviewed revision revoke revoked rewind rewound rewritten
+reach reachable reached reaches reaching react read readable readiness reading readings readlink readonly reads ready real really realpath reapplied reason reasons reboot rebooted rebooting reboots rebuild rebuilds rebuilt recall receipt receive received receiver receives receiving recent reception recheck recognize recommended reconfigured reconnect reconnected reconnects recopy record recorded records recover recovered recovering recovers recovery recur recursive redhat redirect redirects redis redistribution redo redundancy refclassid refer reference references refers refobjid refresh refreshing refusal refusals refuse refused refuses refusing regained regardless regex region registered regular rehearsal rehearse rehearsed reindex reindexdb reinstalled reject rejected rejecting rejection rejects rejoin rejoined rejoins relative release released releases releasing relkind relname relnamespace reload reloaded reloading reloads relpersistence remain remaining remains remember remote removal remove removed removes removing rename renamed renaming render renew renewal renewals renewed renewer renewing renumbered reopening reordered reorders repair repaired repeat repeatable repeated replace replaced replacement replaces replacing replay replayed replaying replica replicate replicated replication replies reply repo repoquery report reported reporting reports repositories repository represent represented request requested requests require required requirements requirepass requires requiressl reserve reserved reset resets resetting resolution resolve resolved resolvers resolves resource resources respond responded responding responds response responses rest restart restarted restarting restarts restore restorecon restored restores restoring result results resume resumed resumes resuming retained retire retired retried retries retrieved retry retrying return returned returning returns retype reuse reverse reversed revert reverted review reviewed revision revoke revoked rewind rewound rewritten
 rhel
 right ring rise risk risks
 rmdir rmgr
@@ -189,7 +191,7 @@ snapshot snapshots snat snmp snooping snowball
 socket socketdir sockets softdog software sole solicit some something soon sooner sorry sort sorting sorts source sourcefile sources
 space spaces span spare spcname spec special specific specified specifies specify speeds spelling spki split splits splunk spoofing spool spooler sport spreadsheet
 sshpass sslcert sslcrl sslkey sslmode sslnegotiation sslrootcert
-stable stage staged staging stale stall stalled standard standby standbys standing stanza start startable started starting starts starttls startup starved stat state statement statements static statically stats status stay stays stdbuf stderr stdin stdio stdout steady steering stem step steps sticky still stolen stonith stop stopped stopping stops stopwords storage store stored stores storm straight stranger stray stream streamed streaming strict stricter string structure stuck style
+stable stage staged staging stale stall stalled standard standby standbys standing stanza start startable started starting starts starttls startup starved stat state statement statements static statically statistics stats status stay stays stdbuf stderr stdin stdio stdout steady steering stem step steps sticky still stolen stonith stop stopped stopping stops stopwords storage store stored stores storm straight stranger stray stream streamed streaming strict stricter string structure stuck style
 subdirectory subject subname subnet subnets subscribers subscription subscriptions succeed succeeded succeeds success successes such sudo suffix suggests suit suitable summary sunday superblock superseded supersedes superuser supervisor support supported supports sure survive survived suse suspect suspend suspended suspending
 swap swapoff swapped swapping switch switched switches switching switchover
 symbolic symhash symmetric symmetrical sync synced synchronization synchronize synchronized synchronous synonym synonyms syntax sysconfig sysctl syslog system systemctl systemd
@@ -199,16 +201,16 @@ than that their theirs them then there thesaurus these they third this thorough 
 tick ticket tied tier tiers ties time timed timedatectl timeline timeout timeouts timer timers times timestamp timestamps timezone timing title
 tmpfs tmplname
 today together token tokens told tolerance tone took tool tools topic torn total touch toward
-traceback track tracking traffic transaction transactions transient transition transport treat treats trial tried tries trigger triggers trimmed trips tripwire troubles troubleshooting trpc true truncate truncated trust trusted trusts truth trying
+traceback track tracking traffic transaction transactions transfer transferring transient transition transport treat treats trial tried tries trigger triggers trimmed trips tripwire troubles troubleshooting trpc true truncate truncated trust trusted trusts truth trying
 tuesday tunnel tunneling tunnels turn turned turning turns
 twice
 type typeof types typographic
 ubuntu
 uevent
 umask umount
-unable unaccent unaccepted uname unanswered unasked unassigned unattended unavailable unblock unblocked unchanged unchecked unclean unclear unconfigured unconfirmed uncordon undecided undefined under underlying underscore underscores understand undo undoes undoing undone undrain unencrypted unescape unexpected unexpectedly unfence unfenced unfencing unfinished unhandled unhealthy unheard unicast unidentified unified unimplemented uninstall uninstalled uniq unique unit units unix unjudged unknown unless unlike unlisted unlogged unmanaged unmark unmask unmatched unmount unmounted unnoticed unowned unpause unplugged unprobed unpromoted unprotected unproven unquoted unreachable unreached unreadable unready unreliable unreported unresolved unsafe unscoped unseen unsettled unstandby unsupported unsure untested until untouched untracked untried untrusted unusable unused unverified
-update updated updates updating upgrade upgraded upper upstream uptime
-usable usage used usename user useradd usermod username users uses using ustar usual
+unable unaccent unaccepted uname unanswered unasked unassigned unattended unavailable unblock unblocked unchanged unchecked unclean unclear unconfigured unconfirmed uncordon undecided undefined under underlying underscore underscores understand undo undoes undoing undone undrain unencrypted unescape unexpected unexpectedly unfence unfenced unfencing unfinished unhandled unhealthy unheard unicast unidentified unified unimplemented uninstall uninstalled uniq unique unit units unix unjudged unknown unless unlike unlisted unlogged unmanaged unmark unmask unmatched unmount unmounted unnoticed unowned unpause unplugged unprobed unpromoted unprotected unproven unquoted unreachable unreached unreadable unready unrecognized unrecorded unreliable unreported unresolved unsafe unscoped unseen unsettled unstandby unsupported unsure untested until untouched untracked untried untrusted unusable unused unverified
+update updated updates updating upgrade upgraded upgrading upper upstream uptime
+usable usage used usename user useradd usermod username users uses using usual
 uthreshold utilization
 valid validate validated validation validations value values variable variables variants
 verb verbatim verbose verdict verifiable verification verified verifies verify versa version versions vertical
@@ -224,6 +226,7 @@ wide width wildcard wildcards will window windows winnable winner wins with with
 wlbs
 word words work worked worker workers workflow working works workspace worse would
 writable write writes writing written wrong wrote
+xargs
 xfrm
 yaml
 yesterday

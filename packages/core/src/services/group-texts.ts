@@ -52,6 +52,8 @@ export const say = defineMessages({
     explain(runningWithout(group), fixTo("start the rest", bringOnline(group))),
   "partly-running": (group: SeenGroup) => explain(runningWithout(group)),
   "owner-silent": (seen: GroupView) => explain(`${placeOf(seen)} runs it, but has stopped reporting`),
+  "owner-rejoining": (seen: GroupView) =>
+    explain(`${placeOf(seen)} was lost, and Pacemaker has not checked its resources again`),
   scattered: (pair: string) => explain("neither node runs all of its resources", detailsFix(pair)),
   "no-connections": (seen: GroupView, resource: string) =>
     explain(
@@ -87,6 +89,11 @@ export const say = defineMessages({
     explain("both nodes are paused", fixTo("start it", { kind: "node", verb: "resume", cluster, node })),
   "replica-stopped": (resource: string, node: string) =>
     explain(`the replica of ${resource} on ${node} is not running`),
+  "replica-closed": (resource: string, node: string) =>
+    explain(
+      `the replica of ${resource} on ${node} admits no clients, because it sorts text differently from the primary`,
+      "Install the same release of the operating system on both nodes.",
+    ),
   "replica-outdated": (resource: string, node: string) =>
     explain(
       `the replica of ${resource} on ${node} is not connected to its primary, so clients may read old data`,

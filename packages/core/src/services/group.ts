@@ -49,6 +49,8 @@ export interface PairEvidence {
   }[];
   /** Newest first, with times by the controller's clock. */
   failovers: readonly FailoverRecord[];
+  /** The failovers from a lost node that a node with quorum has not seen end. */
+  lostOwners?: readonly Pick<FailoverRecord, "group" | "from">[];
   /** An admin's command is in progress. */
   isOperationRunning: boolean;
   /** The groups in which a `restart` command is in progress. */
@@ -201,6 +203,8 @@ function replicaStatus({ policy, group, seen, view, evidence }: Facts): Status |
   const isPlanned = evidence.isOperationRunning || resource.isOrderedOffline;
   if (replica.state !== "online" || replica.replication === "copying")
     return { ...down("dependency", say("replica-stopped", resource.name, replica.node)), isPlanned };
+  if (replica.isClosed)
+    return { ...down("dependency", say("replica-closed", resource.name, replica.node)), isPlanned };
   if (replica.replication !== "disconnected") return null;
   return { ...partlyDown("dependency", say("replica-outdated", resource.name, replica.node)), isPlanned };
 }
@@ -212,10 +216,12 @@ function clientsStatus({ pair, group, seen, evidence }: Facts): Status | null {
 }
 
 function servingStatus(facts: Facts): Status {
-  const { pair, group, seen, nodes } = facts;
+  const { pair, group, seen, nodes, evidence } = facts;
   const serving = ownersOf(nodes);
   if (isPrimaryUnheard(facts) || (serving.length > 0 && serving.every(({ health }) => health === "silent")))
     return unknown("no-report", say("owner-silent", seen));
+  if (evidence.lostOwners?.some((lost) => lost.group === group.name && lost.from === seen.owner))
+    return unknown("pending", say("owner-rejoining", seen));
   if (placeOf(seen) === null && seen.resources.length > 0) return down("unassigned", say("scattered", pair));
   const sick = serversStatus(group, seen) ?? replicaStatus(facts) ?? clientsStatus(facts);
   if (sick) return sick;

@@ -16,6 +16,7 @@ import { protectionGaps, protectionOf } from "../mscs/live/protection.ts";
 import type { ClusterView, GroupView } from "../mscs/live/view.ts";
 import { noRetries, retrySubjects, stepRetry, withRetriedAsFailed } from "../mscs/retry/retry.ts";
 import {
+  sampleCommon,
   sampleGroup,
   sampleGroupView,
   samplePair,
@@ -80,6 +81,26 @@ function service(view: ClusterView, name = "sql") {
   const verdict = judgeGroup(policy, group, { view, nodes, failovers: [], isOperationRunning: false });
   return { ...verdict, ...render(verdict.message) };
 }
+
+it("a replica's address is down while that replica admits no clients, and the database is up", () => {
+  const typed = (name: string, type: string) => [{ ...sampleCommon(name), type }] as MscsResource[];
+  const reads = sampleGroup({
+    name: "reads",
+    waitForFencing: false,
+    apartFrom: ["sql"],
+    resources: typed("ip", "ipAddress"),
+  });
+  const database = sampleGroup({ resources: typed("db", "replicatedPostgresql") });
+  const pair = samplePair({ groups: [database, reads] });
+  const nodes = pair.nodes.map(({ node }) => ({ node, isFresh: true, ageMs: 0 }));
+  const verdictOf = (group: MscsGroup, isClosed: boolean) => {
+    const view = viewOf(replicatedGroup(primary, { ...replica, isClosed }), plain("reads", "db-2"));
+    return judgeGroup(pair, group, { view, nodes, failovers: [], isOperationRunning: false });
+  };
+  expect(
+    [verdictOf(reads, false), verdictOf(reads, true), verdictOf(database, true)].map(({ state }) => state),
+  ).toEqual(["up", "down", "up"]);
+});
 
 describe("a running primary", () => {
   it("is down while its commits wait", () => {

@@ -72,6 +72,8 @@ export const say = defineMessages({
       `${hosts.map(detailOf)[0]} on ${names(hosts)}`,
       `If clients can connect, correct the rule's probe. Otherwise, repair the server on ${names(hosts)}.`,
     ),
+  "probe-overdue": (hosts: NodeVerdict[]) =>
+    explain(`the latest health check has timed out on ${names(hosts)}`),
   "unit-suspect": ({ rule }: RuleFacts, hosts: NodeVerdict[]) =>
     explain(
       `${percent(shareOf(hosts))} of new clients may fail (${details(hosts)})`,

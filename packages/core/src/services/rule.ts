@@ -5,6 +5,7 @@ import type { PortRule, WlbsPolicy } from "../wlbs/types.ts";
 import { withClientEvidence } from "./clients.ts";
 import { found, type HostEvidence, hostVerdict } from "./host.ts";
 import { having, is, ownersOf, shareOf } from "./nodes.ts";
+import { withOverdueProbes } from "./overdue-probes.ts";
 import { type RuleFacts, say } from "./rule-texts.ts";
 import { type NodeVerdict, type ServiceIdentity, type Status, serviceId, type Verdict } from "./service.ts";
 import { atRisk, down, off, partlyDown, unknown, up } from "./status.ts";
@@ -48,7 +49,7 @@ export function judgeRule(policy: Cluster, rule: PortRule, hosts: readonly HostE
     ...(units.length > 0 && { units }),
     ...(applicationUnits && { applicationUnits }),
   };
-  return withClientEvidence(verdict, { policy, rule, hosts });
+  return withOverdueProbes(withClientEvidence(verdict, { policy, rule, hosts }), rule, hosts);
 }
 
 /** With affinity, a host may go without a client for long, so one host that has served shows how the ports are used. */

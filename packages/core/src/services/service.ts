@@ -69,6 +69,8 @@ export type ServiceCause =
   | "pending"
   /** A changed probe has never passed, and may be wrong. */
   | "probe-on-trial"
+  /** The probe has timed out on the hosts that take most clients, but not yet often enough to fail. */
+  | "probe-overdue"
   /** Nothing checks the service. */
   | "unchecked";
 
@@ -171,7 +173,7 @@ export interface Verdict extends Status, ServiceDetails {
   interruption?: Interruption;
   /** A replicated database accepts connections while its commits wait, so only its primary can show that it works. */
   needsOwnProof?: true;
-  /** How long clients had been failing when a running server was found to do no work. */
+  /** How long clients had been failing or waiting when a running server was found to do no work. */
   lagMs?: number;
   /** By its latest record: when a group that is off began to stop, or when one that runs came online. */
   recordedAt?: number;

@@ -116,7 +116,9 @@ function enter(result: Result, observation: Observation, { status, startedAt }: 
   const { service: previous, changedAt } = result.tracked;
   const seenAt = Math.min(Math.round(startedAt), observation.now);
   const at = Math.max(changedAt, seenAt);
-  const servedSince = servesAny(previous) ? result.tracked.servedSince : at;
+  // An overdue probe is the first sign of the outage that follows it.
+  const isSpanned = servesAny(previous) || previous.cause === "probe-overdue";
+  const servedSince = isSpanned ? result.tracked.servedSince : at;
   // If a server fails on all hosts, their probes notice one after another, and the first reports look like lost redundancy.
   const estimate = status.state === "down" && !status.isPlanned ? Math.max(servedSince, seenAt) : at;
   // An outage that is backdated to the end of the previous one continues it, as when the evidence passes from observers to Pacemaker.
@@ -261,6 +263,7 @@ function estimatedAt({ service, changedAt }: TrackedService, verdict: Verdict, n
   const { recordedAt = 0 } = verdict;
   const wasStopped = service.affectsClients || service.state === "off";
   if (recordedAt > changedAt && (verdict.state === "off") !== wasStopped) return recordedAt;
+  if (verdict.cause === "probe-overdue") return now - (verdict.lagMs ?? 0);
   if (verdict.state === "unknown") return now - longestLag(turned(service, verdict, "silent"));
   return service.affectsClients ? now - longestLag(turned(service, verdict, "works")) : now;
 }

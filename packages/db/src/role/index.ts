@@ -1,6 +1,6 @@
 /**
  * Least privilege: the owner runs migrations, and the running controller uses a role that can append to the
- * audit log but not modify it (docs/guides/database.md). Bulkhead creates that role automatically if the owner is
+ * audit log but not modify it (docs/guides/controller.md). Bulkhead creates that role automatically if the owner is
  * allowed to create roles.
  */
 import type pg from "pg";
@@ -71,9 +71,9 @@ export function runtimeUrl(ownerUrl: string, role: string, secretsDir: string): 
 }
 
 function ownerWarning({ owner, role }: RoleState, problem: string): string {
-  return `The controller connects to the database as ${owner} because ${problem}. That role owns the audit log and can disable its protection. Run "alter role ${owner} createrole" once and restart, or create ${role} yourself (docs/guides/database.md).`;
+  return `The controller connects to the database as ${owner} because ${problem}. That role owns the audit log and can disable its protection. Run "alter role ${owner} createrole" once and restart, or create ${role} yourself (docs/guides/controller.md).`;
 }
 
 function excessWarning(role: string, excess: string): string {
-  return `The controller's database role ${role} ${excess}. This weakens the protection of the audit log. Revoke these privileges (docs/guides/database.md).`;
+  return `The controller's database role ${role} ${excess}. This weakens the protection of the audit log. Revoke these privileges (docs/guides/controller.md).`;
 }

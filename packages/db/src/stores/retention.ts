@@ -4,7 +4,7 @@ import { expireServiceHistory } from "./service-history.ts";
 
 const dayMs = 86_400_000;
 
-/** Documented in docs/guides/database.md. */
+/** Documented in docs/guides/controller.md. */
 const retention = {
   plans: { ms: 90 * dayMs, perAuthor: 200 },
   validations: { ms: 90 * dayMs, perPair: 100 },

@@ -170,7 +170,7 @@ interface CellProps {
 const roleStyles: Record<HeartbeatLink["state"], string> = {
   self: "bg-transparent",
   heard: "bg-[color-mix(in_oklch,var(--color-ok)_14%,var(--color-surface))]",
-  lossy: "bg-[color-mix(in_oklch,var(--color-warn)_34%,var(--color-surface))]",
+  lossy: "bg-[color-mix(in_oklch,var(--color-warn)_34%,var(--color-surface))] text-text",
   deaf: "bg-bad-fill text-white",
   unknown: "hatched bg-surface",
 };
@@ -241,7 +241,7 @@ function cellSymbol(cell: HeartbeatLink): string {
 }
 
 function CellMetrics({ cell, periodMs }: { cell: HeartbeatLink; periodMs: number }) {
-  if (cell.state === "self") return <span className="text-faint">–</span>;
+  if (cell.state === "self") return <span className="text-muted">–</span>;
   if (cell.state === "deaf") return <span className="font-medium">not received</span>;
   if (cell.state === "unknown") return <span className="text-muted">unknown</span>;
   return (

@@ -1,4 +1,5 @@
 /** A worker from the command line: its deployment, state, log, move, restart and rollback. */
+import { setTimeout as delay } from "node:timers/promises";
 import type { WorkerView } from "@bulkhead/core/wlbs";
 import { beforeAll, expect, it } from "vitest";
 import { commandLine } from "../../testing/command-line.ts";
@@ -120,6 +121,9 @@ it("waits for a handover in progress, and names the work that a limit cut off", 
   );
   const moving = run(["move", "jobs", "--to", "web-2"]);
   await eventually(async () => expect(await story.auditOf("wlbs.move-worker")).toHaveLength(4));
+  show({ phase: "stopping", isFinishing: true }, { phase: "running" });
+  await eventually(async () => expect((await worker())?.reason).toContain("running on web-2"));
+  expect(await Promise.race([moving, delay(1_000, "still waiting")])).toBe("still waiting");
   show({ cutOff }, { phase: "running" });
   expect(await moving).toMatchObject({
     code: 0,

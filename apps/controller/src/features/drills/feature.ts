@@ -1,4 +1,4 @@
-/** Drills, which rehearse failures on the real fleet. Core decides every step; see docs/guides/drills.md. */
+/** Drills, which rehearse failures on the real fleet. Core decides every step; see docs/guides/readiness.md. */
 
 import type { MaintenanceWindow } from "@bulkhead/core/incidents";
 import { pairTimeLimits } from "@bulkhead/core/mscs";

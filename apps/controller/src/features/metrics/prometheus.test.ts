@@ -22,8 +22,7 @@ interface Panel {
   targets: { expr: string }[];
 }
 
-const [, manual = ""] =
-  /^```yaml\n(.*?)^```$/ms.exec(readFileSync(docs("guides/monitoring.md"), "utf8")) ?? [];
+const [, manual = ""] = /^```yaml\n(.*?)^```$/ms.exec(readFileSync(docs("guides/alerts.md"), "utf8")) ?? [];
 
 /** The manual's example, with this machine's files and the address of the controller. */
 function example({ url }: Controller, dataDir: string): string {

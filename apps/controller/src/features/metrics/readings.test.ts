@@ -12,7 +12,7 @@ it("docs/reference/metrics.md lists every metric with its help text", async () =
   );
   const page = `# Metrics
 
-The controller serves these at [\`/metrics\`](../guides/monitoring.md#scrape-the-controller), with \`process_*\` and \`nodejs_*\` for its own
+The controller serves these at [\`/metrics\`](../guides/alerts.md#scrape-the-controller), with \`process_*\` and \`nodejs_*\` for its own
 memory, CPU time and delays. This page is generated from \`apps/controller/src/features/metrics\`.
 
 | Metric | Labels | Meaning |

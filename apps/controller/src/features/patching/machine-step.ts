@@ -179,8 +179,10 @@ async function carryOut(
         });
       return { pauseMs: 0 };
     }
+    case "wait":
+      return { status: decision, ...(decision.pauseMs !== undefined && { pauseMs: decision.pauseMs }) };
     default:
-      return decision ? { status: decision } : {};
+      return {};
   }
 }
 

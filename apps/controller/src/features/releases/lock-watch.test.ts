@@ -32,7 +32,7 @@ function setUp(agentLevel: number) {
     live: { get: report, isFresh: () => true },
     hub: { isOnline: () => true, command },
   };
-  return { asked, watch: new LockWatch(options as never, "web") };
+  return { asked, clock, watch: new LockWatch(options as never, "web") };
 }
 
 it("asks the primary one question at a time, and waits for a late report of a cancellation", async () => {
@@ -52,6 +52,17 @@ it("asks the primary one question at a time, and waits for a late report of a ca
   const canceled = watch.canceled();
   asked[1]?.answer({ isCanceled: true, queued: 1, blocker });
   expect(text(await canceled)).toContain("held up another session");
+});
+
+it("asks once a second, however often the migration is polled", async () => {
+  const { asked, clock, watch } = setUp(2);
+  for (let polls = 0; polls < 30; polls += 1) {
+    watch.checkIfDue();
+    asked.at(-1)?.answer();
+    await nextTurn();
+    clock.turn(100);
+  }
+  expect(asked).toHaveLength(3);
 });
 
 it("sends nothing to an agent that does not know the request", async () => {

@@ -18,13 +18,20 @@ export class LockWatch {
   readonly #requests = new Map<string, Promise<void>>();
   readonly #waits = new Map<string, LockWait | undefined>();
   #canceled: LockWait | undefined;
+  #checkedSecond: number | null = null;
 
   constructor(options: LockWatchOptions, cluster: string) {
     this.#options = options;
     this.#application = migrationApplication(cluster);
   }
 
-  /** Call it about once a second. */
+  /** Checks once in each second, however often the step polls the migration. */
+  checkIfDue(): void {
+    const second = Math.floor(this.#options.clock.monotonicMs() / 1_000);
+    if (second !== this.#checkedSecond) this.check();
+    this.#checkedSecond = second;
+  }
+
   check(): void {
     for (const database of deployedDatabases(this.#options.fleetCache)) {
       const { id, target } = database;

@@ -1,5 +1,5 @@
 /** The first step of a release: decides what it installs, checks all hosts again, and runs the migration. */
-import { type Message, paragraph } from "@bulkhead/core/fleet";
+import { type Message, paragraph, pollPauseMs } from "@bulkhead/core/fleet";
 import { reconnectMs } from "@bulkhead/core/patching";
 import { advanceMigration, isCatchUp, sayRelease, workersToWatch } from "@bulkhead/core/releases";
 import type { JobStepRow } from "@bulkhead/db";
@@ -30,7 +30,7 @@ export async function runMigration(options: Options, job: Job, step: JobStepRow)
   let hasAnswered = false;
   const check: PollCheck<StepResult> = async (sender) => {
     const report = await call.read();
-    if (report?.state === "running" || (report === null && migrationDataOf(row).hasBegun)) locks.check();
+    if (report?.state === "running" || (report === null && migrationDataOf(row).hasBegun)) locks.checkIfDue();
     const lockWait = report?.state === "failed" ? await locks.canceled() : locks.current();
     const now = options.clock.nowMs();
     const { hasBegun = false } = migrationDataOf(row);
@@ -53,13 +53,14 @@ export async function runMigration(options: Options, job: Job, step: JobStepRow)
     }
     if (report?.state === "running" && !hasBegun)
       await job.updateStep(step, { data: { ...migrationDataOf(row), hasBegun: true } });
-    if (decision.kind !== "send") return { status: decision };
+    const pauseMs = pollPauseMs(now - watchedSince);
+    if (decision.kind !== "send") return { status: decision, pauseMs };
     const previous = target.current ?? machineOf(options, node)?.installed?.version ?? target.from;
     await sender.send(async () => {
       const answer = await call.start({ ...request, phase: "migrate", version: target.version, previous });
       return { error: answer.outcome === "refused" ? answer.message : sender.error };
     });
-    return {};
+    return { pauseMs };
   };
   return await job.poll(check, { step, ignoresCancel: true });
 }

@@ -53,6 +53,11 @@ export function pairEvidence(policy: MscsPolicy, live: LiveFleet, now: number): 
           ...requestedCause(record, { policy, view: best.view, operations }),
         }))
       : [],
+    lostOwners: withoutLost(reports)
+      .flatMap(({ isFresh, status }) => (isFresh && status?.view.hasQuorum ? status.failovers : []))
+      .filter(
+        ({ outcome, cause }) => outcome === "running" && (cause === "node-lost" || cause === "node-fenced"),
+      ),
     isOperationRunning: running.length > 0,
     restarting: running.flatMap((order) => (order.verb === "restart" ? namesOf(order).group : [])),
   };

@@ -37,6 +37,8 @@ interface Options extends Pick<Base, "fleetCache" | "live" | "feed" | "clock"> {
 
 interface Judgment {
   identity: ServiceIdentity;
+  /** The verdict of its nodes alone, unless their reports could not be judged. */
+  inside?: Verdict | undefined;
   /** The verdict without the services that it uses. */
   own: Verdict;
   used: readonly Service[];
@@ -44,7 +46,7 @@ interface Judgment {
   isNew: boolean;
 }
 
-type Entry = TrackedService & Pick<Judgment, "identity" | "own">;
+type Entry = TrackedService & Pick<Judgment, "identity" | "inside" | "own">;
 
 /** A cluster or pair. */
 interface Place {
@@ -263,7 +265,7 @@ export class ServiceMonitor {
       const entry =
         inside &&
         this.#guard(place, () =>
-          this.#track(place, { ...judgment, own: this.#withOutside(inside, judgment) }),
+          this.#track(place, { ...judgment, inside, own: this.#withOutside(inside, judgment) }),
         );
       if (entry) continue;
       // The last state must not stay, because it may be "up". The next tick tries again.
@@ -290,7 +292,7 @@ export class ServiceMonitor {
     );
   }
 
-  #track(place: Place, { identity, own, used, now, isNew }: Judgment): Entry {
+  #track(place: Place, { identity, inside, own, used, now, isNew }: Judgment): Entry {
     const index = place.services.findIndex(({ service }) => service.id === identity.id);
     const before = place.services[index] ?? null;
     const verdict = { ...withUses(own, used, now), ...(this.#pooled.has(identity.id) && pooled) };
@@ -301,7 +303,7 @@ export class ServiceMonitor {
     const { tracked, changes } = track(before, { identity, verdict, now, isNew, deploymentStep });
     // `track` always builds its keys in the same order, and sorting them would cost five times as much as judging.
     const isSame = before && JSON.stringify(before.service) === JSON.stringify(tracked.service);
-    const entry = { ...tracked, identity, own, service: isSame ? before.service : tracked.service };
+    const entry = { ...tracked, identity, inside, own, service: isSame ? before.service : tracked.service };
     place.services[before ? index : place.services.length] = entry;
     if (!isSame) {
       this.#list = null;
@@ -315,14 +317,17 @@ export class ServiceMonitor {
     return entry;
   }
 
-  /** Users follow each change at its own time, so that their outage is as long as its cause. */
+  /** Users follow each change at its own time, so that their outage begins with its cause. */
   #passOn(changed: Service, at: number): void {
     for (const id of this.#users.get(changed.id) ?? []) {
       const place = this.#placeOf(id);
       const entry = this.#entryOf(id);
       if (!place || !entry) continue;
       const used = this.#usedBy(id).map((service) => (service.id === changed.id ? changed : service));
-      this.#track(place, { identity: entry.identity, own: entry.own, used, now: at, isNew: false });
+      const { identity, inside } = entry;
+      const judgment = { identity, inside, used, now: at, isNew: false };
+      // A recovery makes the outside checks due, and they decide when the user's outage ends.
+      this.#track(place, { ...judgment, own: inside ? this.#withOutside(inside, judgment) : entry.own });
       place.stamp = "";
     }
   }

@@ -4,13 +4,14 @@ import { samplePair } from "@bulkhead/core/mscs/testing/sample";
 import type { RuleView } from "@bulkhead/core/wlbs";
 import { sampleRule } from "@bulkhead/core/wlbs/testing/sample";
 import { describe, expect, it } from "vitest";
+import { noObservers } from "../../testing/no-observers.ts";
 import { memberView, ruleView, wlbsStatus } from "../../testing/statuses.ts";
 import { withServiceProblems } from "../status/service-problems.ts";
-import { group, pair, webPolicy } from "./testing/monitor-rig.ts";
+import { group, type Outside, pair, webPolicy } from "./testing/monitor-rig.ts";
 
 describe("a port rule that uses a group", () => {
-  function site({ isNew = false } = {}) {
-    const rig = pair(isNew ? ["data/sql"] : []);
+  function site({ isNew = false, outside = noObservers as Outside } = {}) {
+    const rig = pair(isNew ? ["data/sql"] : [], outside);
     const intent = {
       wlbs: { web: { rules: { http: { uses: ["data/sql"] } } } },
       mscs: { data: { groups: { sql: {} } } },
@@ -64,6 +65,30 @@ describe("a port rule that uses a group", () => {
       endedAt: expect.any(Number),
       ...sql?.lastOutage,
     });
+  });
+
+  it("stays down after it has recovered, until the observers are served", () => {
+    let checked: "passing" | "pending" = "passing";
+    const evidence: Outside["evidence"] = (id, { serving }) => {
+      if (id === "data/sql") return undefined;
+      const state = serving.length > 0 ? checked : "unchecked";
+      return {
+        summary: { state, uncovered: [], hint: null },
+        failures: [],
+        hasPassed: false,
+        certificates: [],
+      };
+    };
+    const run = site({ outside: { ...noObservers, evidence } });
+    const { since } = run(5, group("failed"))[0]!;
+    checked = "pending";
+    const [waiting, sql] = run(3, group("online"));
+    expect(sql?.state).toBe("up");
+    expect(waiting).toMatchObject({ state: "down", rootCause: "data/sql", since });
+    checked = "passing";
+    const [rule] = run(1, group("online"));
+    expect(rule).toMatchObject({ state: "up", lastOutage: { startedAt: since } });
+    expect(rule!.lastOutage!.endedAt - sql!.lastOutage!.endedAt).toBeGreaterThanOrEqual(3_000);
   });
 
   it("stays down with it while Pacemaker checks the group after the return of quorum", () => {

@@ -43,9 +43,9 @@ const planCodes = {
     "A virtual IP that keepalived has needs a stopped cluster with `replaces: keepalived`. Warning: such a cluster waits for the [switch](../guides/keepalived-switch.md).",
   "B-dedicated-ipv4": "Dedicated IPs are IPv4.",
   "B-secret":
-    "Every [named secret](../guides/secrets.md) is set for its cluster, and the file has neither a fence password nor a masked value. Warning: another value that looks like a secret.",
+    "Every [named secret](../guides/deployments.md#manage-secrets) is set for its cluster, and the file has neither a fence password nor a masked value. Warning: another value that looks like a secret.",
   "B-secret-version":
-    "Warning: a secret has a new value, which the plan [deploys or holds back](../guides/secrets.md#change-a-secret).",
+    "Warning: a secret has a new value, which the plan [deploys or holds back](../guides/deployments.md#change-a-secret).",
   "B-empty": "Warning: a field has no value, so its default applies.",
   "B-outdated": "Warning: a deployed value that is no longer valid in a new fleet file.",
   "B-fencing":
@@ -124,13 +124,13 @@ const commandCodes = {
   "B-patch-request": "The options and times of a patch run or drill fit together.",
   "B-patch-node": "Each machine of a patch run has a recent agent, and the package manager or script.",
   "B-patch-unsafe":
-    "A machine is taken out of service only if it passes the [safety check](../guides/jobs.md#the-safety-check).",
+    "A machine is taken out of service only if it passes the [safety check](../guides/operate.md#the-safety-check).",
   "B-patch-state":
     "Only a running patch run can be paused or resumed, and only running maintenance can be finished.",
   "B-drill":
-    "A [drill](../guides/drills.md) takes only healthy, protected clusters and pairs, with recent agents and fencing that reboots.",
+    "A [drill](../guides/readiness.md#rehearse-failures-with-a-drill) takes only healthy, protected clusters and pairs, with recent agents and fencing that reboots.",
   "B-fence-swapped":
-    "A drill fences no node whose [fence device points at the other node](../guides/drills.md#swapped-fence-devices).",
+    "A drill fences no node whose [fence device points at the other node](../guides/readiness.md#swapped-fence-devices).",
   "B-database-job":
     "A database is backed up, restored, restarted or cut over only if its state allows that, and by one job at a time.",
   "B-deployment-id": "A shortened ID matches only one deployment.",

@@ -43,10 +43,7 @@ const byKeyword: readonly [RegExp, Note][] = [
     /^notification_email|^smtp_|email_faults|checker_emails/,
     none("Email comes from the controller. Add a contact point (docs/guides/alerts.md)."),
   ],
-  [
-    /snmp|^enable_traps|dbus/,
-    none("Use the controller's metrics and API instead (docs/guides/monitoring.md)."),
-  ],
+  [/snmp|^enable_traps|dbus/, none("Use the controller's metrics and API instead (docs/guides/alerts.md).")],
   [/notify_fifo/, none("There is no FIFO. Use a hook.")],
   [/^(startup|shutdown)_script/, none("It no longer runs. Use a systemd unit.")],
   [

@@ -53,7 +53,7 @@ export const controllerCodes = {
     severity: "warn",
     impact: "None, but later jobs on the same clusters may be queued behind it.",
     causes: "The job was unfinished when the backup was made. It may have finished or been canceled since.",
-    fix: "Run `bulkhead jobs resume ID` or `bulkhead jobs cancel ID`. See [Held jobs](../guides/jobs.md#held-jobs).",
+    fix: "Run `bulkhead jobs resume ID` or `bulkhead jobs cancel ID`. See [Held jobs](../guides/controller-backups.md#held-jobs).",
   },
   "audit-log-altered": {
     title: "The audit log is not intact",

@@ -97,7 +97,7 @@ export const nodeCodes = {
     impact: "None now, unless another problem says so. A real failure may not be handled.",
     causes:
       "Fencing or a takeover did not work, a machine did not come back, or something else failed during the drill.",
-    fix: "Run `bulkhead drill --report`, and see [When a drill fails](../guides/drills.md#when-a-drill-fails).",
+    fix: "Run `bulkhead drill --report`, and see [When a drill fails](../guides/readiness.md#when-a-drill-fails).",
   },
   "maintenance-overdue": {
     title: "A machine is still in maintenance after its end time",

@@ -217,7 +217,7 @@ export const pairCodes = {
     impact: "WAL fills the disk, or the slot's client loses its position when the replica takes over.",
     causes:
       "A replicated server has a slot that is not a synchronized failover slot, or a slot on a shared disk has no client.",
-    fix: "Use a [failover slot](../guides/run-a-pair.md#postgresql-on-the-standby). If no client needs the slot, drop it.",
+    fix: "Use a [failover slot](../guides/operate.md#postgresql-on-the-standby). If no client needs the slot, drop it.",
     incident: "delayed",
   },
   "unlogged-tables": {

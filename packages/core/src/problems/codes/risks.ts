@@ -7,7 +7,7 @@ export const riskCodes = {
     severity: "warn",
     impact:
       "A snapshot or a busy moment looks like a failure. It is serious on a pair of virtual machines, where a healthy node is fenced.",
-    causes: "The timers are the defaults of version 0.6 or earlier, or the machines were virtualized later.",
+    causes: "The timers are those for physical servers, or the machines were virtualized later.",
     fix: "Set the preset that the entry names.",
     incident: "never",
   },
@@ -150,7 +150,7 @@ export const riskCodes = {
     severity: "warn",
     impact: "An outage from a firewall or a route may go unnoticed.",
     causes: "The checks are off, or no observer reaches the service.",
-    fix: "See [Outside checks](outside-checks.md).",
+    fix: "See [Outside checks](services.md#outside-checks).",
     incident: "never",
   },
   "unit-not-enabled": {
@@ -228,7 +228,7 @@ export const riskCodes = {
       "None, but if its keys are lost, every node must be enrolled again. It is a warning if an older backup exists.",
     causes:
       "No other machine has a backup of the last 2 days, and `bulkhead server backup` has not run in 7 days.",
-    fix: "Connect another machine, which then keeps the [backups](../guides/backup.md). If you use other tools, accept the risk.",
+    fix: "Connect another machine, which then keeps the [backups](../guides/controller-backups.md). If you use other tools, accept the risk.",
     incident: "never",
   },
   "backup-on-controller": {
@@ -236,7 +236,7 @@ export const riskCodes = {
     severity: "warn",
     impact: "None. If that disk is lost, every node must be enrolled again.",
     causes: "No other machine has a backup of the last 2 days.",
-    fix: "Connect another machine, which then keeps the [backups](../guides/backup.md).",
+    fix: "Connect another machine, which then keeps the [backups](../guides/controller-backups.md).",
     incident: "never",
   },
   "passphrase-not-saved": {
@@ -244,7 +244,7 @@ export const riskCodes = {
     severity: "error",
     impact: "None. If that machine is lost, no backup can be opened, and every node must be enrolled again.",
     causes: "No admin has confirmed their copy of the passphrase.",
-    fix: "[Save the passphrase](../guides/backup.md#save-the-passphrase) with `bulkhead server passphrase`.",
+    fix: "[Save the passphrase](../guides/controller-backups.md#save-the-passphrase) with `bulkhead server passphrase`.",
     incident: "never",
   },
   "no-dead-mans-switch": {
@@ -261,7 +261,7 @@ export const riskCodes = {
     impact:
       "None, but another machine on the path can pose as the database. It is a warning if only the host name is unchecked.",
     causes: "The URL of a remote database sets a weaker `sslmode` than the default, `verify-full`.",
-    fix: "See [the database's settings](../guides/database.md).",
+    fix: "See [the database's settings](../guides/controller.md#use-your-own-database).",
     incident: "never",
   },
   "single-controller": {
@@ -269,7 +269,7 @@ export const riskCodes = {
     severity: "warn",
     impact: "None. While the controller is down, nodes still fail over, but nobody can manage them.",
     causes: "Every standby controller is offline, has other keys, or cannot be reached by the nodes.",
-    fix: "Run `bulkhead controllers`, and repair the [standby controller](../guides/several-controllers.md).",
+    fix: "Run `bulkhead controllers`, and repair the [standby controller](../guides/controller.md#run-several-controllers).",
     incident: "never",
   },
   "not-checked": {

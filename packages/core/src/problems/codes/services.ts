@@ -45,7 +45,7 @@ export const serviceCodes = {
     title: "Nothing checks a port rule",
     severity: "note",
     impact: "Unknown. An outage would go unnoticed.",
-    causes: "The rule has no probe, and its port is forwarded or the agents are older than 0.3.",
+    causes: "The rule has no probe, and its port is forwarded.",
     fix: "Add a probe to the rule, or update the agents.",
   },
   "service-dependency": {
@@ -76,7 +76,7 @@ export const serviceCodes = {
     impact: "Clients of that host can get a certificate error, now or when the certificate expires.",
     causes:
       "The host still has a self-signed placeholder, missed a renewal or a reload, uses another CA, sends an incomplete chain, or lacks a name.",
-    fix: "Replace the certificate on the hosts that the message names, and reload the server. See [what is compared](outside-checks.md#compare-certificates).",
+    fix: "Replace the certificate on the hosts that the message names, and reload the server. See [what is compared](services.md#compare-certificates).",
     incident: "delayed",
   },
   "service-off": {

@@ -169,10 +169,13 @@ async function awaitStart(
   let finishedAt = startedAt;
   const phase = await poll(options, responseMaxMs, () => {
     const view = workerViews(options, move).get(elected);
-    if (view?.phase === "running") return "running";
-    if (view && (view.phase === "failed" || view.owner !== elected)) return "failed";
     if (oldView()?.isFinishing) finishedAt = clock.monotonicMs();
-    return clock.monotonicMs() - finishedAt >= handoverMaxMs(worker) ? "overdue" : null;
+    const isOverdue = clock.monotonicMs() - finishedAt >= handoverMaxMs(worker);
+    // The old host says whether its work was cut off, and its report can arrive after the new host's.
+    const isOldBehind = oldView()?.phase === "stopping" || oldView()?.phase === "running";
+    if (view?.phase === "running") return isOldBehind && !isOverdue ? null : "running";
+    if (view && (view.phase === "failed" || view.owner !== elected)) return "failed";
+    return isOverdue ? "overdue" : null;
   });
   const route = `${from === null ? "" : `from ${from} `}to ${elected}`;
   if (phase !== "failed" && to !== null && to !== elected)

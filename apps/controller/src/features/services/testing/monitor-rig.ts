@@ -18,7 +18,9 @@ import { noObservers } from "../../../testing/no-observers.ts";
 import { memberView, ruleView, wlbsStatus } from "../../../testing/statuses.ts";
 import { ServiceMonitor } from "../monitor.ts";
 
-export function setUp(policy: object, newIds: string[] = []) {
+export type Outside = ConstructorParameters<typeof ServiceMonitor>[0]["outside"];
+
+export function setUp(policy: object, newIds: string[] = [], outside: Outside = noObservers) {
   const clock = new ManualClock();
   const feed = new ChangeFeed(clock);
   const live = new LiveFleet(clock, feed);
@@ -30,7 +32,7 @@ export function setUp(policy: object, newIds: string[] = []) {
       clock,
       feed,
       live,
-      outside: noObservers,
+      outside,
       fleetCache: fleetCache as unknown as FleetCache,
     },
     newIds,
@@ -80,8 +82,8 @@ export function cluster(rule: Partial<PortRule> = {}) {
   return { ...rig, run };
 }
 
-export function pair(newIds: string[] = []) {
-  const rig = setUp({ service: "mscs", mscs: samplePair() }, newIds);
+export function pair(newIds: string[] = [], outside: Outside = noObservers) {
+  const rig = setUp({ service: "mscs", mscs: samplePair() }, newIds, outside);
   const run = (
     seconds: number,
     view: Partial<ClusterView>,
