@@ -103,7 +103,7 @@ export async function setUpConsole(): Promise<void> {
   await build([
     {
       title: "Manual",
-      sources: ["docs", "README.md", "CHANGELOG.md", "scripts/lib/manual", "scripts/interface/released"],
+      sources: ["docs", "scripts/lib/manual", "scripts/interface/released"],
       outputs: [manual],
       async make() {
         const { buildManual } = await import("./manual/build-manual.ts");

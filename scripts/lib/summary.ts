@@ -33,7 +33,7 @@ export function printSummary({ site, lab, seconds, options }: Summary): void {
   const { data, withLab } = options;
   const command = `${isInstalled ? "" : "npx "}bulkhead${data === defaultData || options.isUsualData ? "" : ` --data ${quoted(data)}`}`;
   const rows = consoleRows(site, options);
-  if (!withLab) rows.push(["Next", `${command} nodes token NAME   (see docs/getting-started/install.md)`]);
+  if (!withLab) rows.push(["Next", `${command} nodes token NAME   (see docs/getting-started/production.md)`]);
   else if (lab.isUp) rows.push(...labRows(lab, command));
   else rows.push(["Lab", `is not running. ${lab.why}`]);
   rows.push([
@@ -73,7 +73,7 @@ function networkRows(url: string, { host, publicUrl, data }: StartOptions): Row[
     return [
       [
         "Warning",
-        "Without TLS, passwords and tokens can be read on the network. See docs/guides/proxies.md.",
+        "Without TLS, passwords and tokens can be read on the network. See docs/guides/controller.md.",
       ],
     ];
   if (/^(127\.|::1$|localhost$)/.test(host)) return [];

@@ -69,7 +69,7 @@ it("knows every argument that looks like a name", () => {
   );
   // These name something new, or something outside the fleet.
   const others =
-    /^(secrets|alerts|users|import|nodes token|lab kill-process|patch --script|wlbs filter --protocol|audit \S+ --person|init --database|database (create|backup --(key-secret|s3-\S+)|follow --(host|user))) /;
+    /^(secrets|alerts|users|import|nodes token|lab kill-process|patch --script|wlbs filter --protocol|audit \S+ --person|init --database|database (create|recover --as|backup --(key-secret|s3-\S+)|follow --(host|user))) /;
   expect(unresolved.map(({ label }) => label).filter((label) => !others.test(label))).toEqual([]);
 });
 
@@ -93,7 +93,9 @@ describe.each(inputs.filter(({ takes, path }) => takes && !/^(lab|audit) /.test(
         one === input ? [text] : one.required ? [sample(one, kind)] : [],
       ),
       ...command.options.flatMap((one: Option) =>
-        one === input || one.mandatory ? [`${one.long}=${one === input ? text : "1m"}`] : [],
+        one === input || one.mandatory
+          ? [`${one.long}=${one === input ? text : placeholderOf(one) === "version" ? "17" : "1m"}`]
+          : [],
       ),
     ];
     const kinds = Object.keys(spellings).filter(

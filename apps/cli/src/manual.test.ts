@@ -36,8 +36,8 @@ function usageError(command: Command, words: string[]): string | null {
 }
 
 it.each([
-  ["docs/guides/run-a-cluster.md", wlbsVerbs],
-  ["docs/guides/run-a-pair.md", mscsVerbs.map((verb) => pairCommandSpec(verb).command)],
+  ["docs/reference/wlbs.md", wlbsVerbs],
+  ["docs/reference/mscs.md", mscsVerbs.map((verb) => pairCommandSpec(verb).command)],
 ])("%s documents every command", (page, verbs) => {
   const text = readFileSync(new URL(page, checkout), "utf8");
   expect(verbs.filter((verb) => !text.includes(`\`${verb}`))).toEqual([]);

@@ -8,7 +8,7 @@ import { Session } from "./session.ts";
 /** Help strings are plain text: Markdown would hide `<name>` and end a cell at `|`. */
 const escaped = (text: string) => text.replace(/[<|*_[]/g, "\\$&").replace(/\s+/g, " ");
 
-function table(command: Command): string[] {
+function argumentList(command: Command): string[] {
   const help = command.createHelp();
   const rows = [
     ...help.visibleArguments(command).map((one) => [help.argumentTerm(one), help.argumentDescription(one)]),
@@ -16,8 +16,8 @@ function table(command: Command): string[] {
       .visibleOptions(command)
       .filter(({ long }) => long !== "--help")
       .map((one) => [help.optionTerm(one), help.optionDescription(one)]),
-  ].map(([term = "", text = ""]) => `| \`${term.replaceAll("|", "\\|")}\` | ${escaped(text)} |`);
-  return rows.length === 0 ? [] : ["| argument or option | meaning |", "|---|---|", ...rows, ""];
+  ].map(([term = "", text = ""]) => `- \`${term}\`: ${escaped(text)}`);
+  return rows.length === 0 ? [] : [...rows, ""];
 }
 
 function visibleCommands(command: Command): Command[] {
@@ -47,7 +47,7 @@ function section(command: Command, path: string[]): string[] {
     "",
     `${description.replace(/\.$/, "")}.${aliases.length === 0 ? "" : ` Alias: ${aliases.join(", ")}.`}`,
     "",
-    ...table(command),
+    ...argumentList(command),
     ...overview(command, path),
     ...visibleCommands(command).flatMap((one) => section(one, [...path, one.name()])),
   ];
@@ -63,7 +63,7 @@ it("docs/reference/cli.md lists every command with its options", async () => {
     "",
     "Global options:",
     "",
-    ...table(program),
+    ...argumentList(program),
     "## Names",
     "",
     ...namesHelp.map((line) => `- ${escaped(line)}`),

@@ -3,8 +3,9 @@ import { beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { cli } from "../cli.ts";
 import { database, inject, nodeOf } from "../coverage/cells.ts";
 import { waitUntilHealthy } from "../coverage/judge.ts";
-import { expectRestored, makeMistake } from "../databases/restores.ts";
-import { typed } from "../databases/site.ts";
+import { expectIsolated } from "../databases/copies.ts";
+import { expectRestored, makeMistake, nextSecond } from "../databases/restores.ts";
+import { printed, typed } from "../databases/site.ts";
 import { applyEdited, deploy, owner, pairView, pauseNode, withoutFencing } from "../fleet.ts";
 import { all, asClient, pair, sh, witness } from "../machines/first-site.ts";
 import {
@@ -28,6 +29,7 @@ import {
   keptData,
   patience,
   protectedPair,
+  sql,
   startEndlessQuery,
   whileWriting,
 } from "../replicated/pair.ts";
@@ -75,7 +77,7 @@ describe("the site", () => {
   it("a role prepares a machine, and init makes a website of it", async () => {
     await setUpWebServer("client");
     await enrollAsPrinted(controller, "client", "front");
-    await sh("client", "nft --version; ethtool --version");
+    await sh("client", "nft --version; ethtool --version; python3 -c 'import socket, struct'");
     const before = await runLocally("bulkhead export");
     await runOn(controller, `printf '\\n\\n10.77.0.101\\n\\nyes\\n' | ${command(/^bulkhead init/)}`);
     expect(await sh(witness, "curl -fsS http://10.77.0.101/whoami")).toBe("client\n");
@@ -193,5 +195,16 @@ describe("the site", () => {
     const mistake = await makeMistake();
     await typed(`bulkhead database restore sql --to ${new Date(mistake.at).toISOString()} --yes`);
     await expectRestored(mistake);
+  });
+
+  it("two commands get a dropped table back, from a copy that cannot reach production", async () => {
+    const { primary } = await protectedPair();
+    await sql(primary, "CREATE TABLE notes AS SELECT 'kept' AS note");
+    const at = await nextSecond();
+    await sql(primary, "DROP TABLE notes");
+    const output = await typed(`bulkhead database copy sql --to ${new Date(at).toISOString()}`);
+    await typed("bulkhead database recover sql shop notes --as notes");
+    expect(await sql(primary, "TABLE notes")).toBe("kept");
+    await expectIsolated(printed(output, /postgresql:\S+/), address);
   });
 });

@@ -22,8 +22,25 @@ const installPackageDependencies =
 /** The test machines fail at once when they look for a mirror. */
 const withoutMirror = `echo 'Acquire { Retries 0; http::Proxy "http://127.0.0.1:9"; https::Proxy "http://127.0.0.1:9"; };' >"$1/etc/apt/apt.conf.d/zz-offline"`;
 
+/** Where a system that can be upgraded has the next release's package lists, in place of `apt-get update`. */
+export const nextLists = "/var/lib/apt/next-lists";
+
+/** Downloads what an upgrade to Debian 13 needs, as if every cached package were installed. */
+const cacheNextRelease = `mkdir -p ${nextLists}/partial; cd /tmp
+sed s/bookworm/trixie/g /etc/apt/sources.list >sources.list
+cp /var/lib/dpkg/status status
+for file in /var/cache/apt/archives/*.deb; do
+  dpkg -s "$(dpkg-deb -f "$file" Package)" >/dev/null 2>&1 || { dpkg-deb -f "$file"; printf "Status: install ok installed\\n\\n"; } >>status
+done
+next="apt-get -o Dir::Etc::SourceList=/tmp/sources.list -o Dir::State::Lists=${nextLists} -o Dir::State::status=/tmp/status"
+$next update; $next full-upgrade --download-only; $next install --download-only postgresql-17`;
+
 /** `variant` is a Debian codename, such as `trixie`, or one of `standIns`. `cached` are further packages that tests can install. Resolves with the root directory. */
-export function bareSystem(variant: string, cached: readonly string[] = []): Promise<string> {
+export function bareSystem(
+  variant: string,
+  cached: readonly string[] = [],
+  { canUpgrade = false } = {},
+): Promise<string> {
   const standIn = standIns.get(variant);
   const suite = standIn ? "trixie" : variant;
   const distribution = distributionOf(`ID=debian\nVERSION_ID=${suite === "bookworm" ? 12 : 13}`);
@@ -42,6 +59,7 @@ export function bareSystem(variant: string, cached: readonly string[] = []): Pro
     `--include=${[base, ...(standIn?.packages ?? [])].join()}`,
     "--skip=cleanup/apt",
     ...needs.map((line) => `--customize-hook=chroot "$1" ${line} --download-only`),
+    ...(canUpgrade ? [`--customize-hook=chroot "$1" sh -ec '${cacheNextRelease}'`] : []),
     `--customize-hook=${withoutMirror}`,
   ]);
 }

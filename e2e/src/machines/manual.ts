@@ -8,6 +8,9 @@ export const checkout = join(import.meta.dirname, "../../..");
 /** A page of the manual without the output that it shows. `file` is relative to the checkout. */
 export const readPage = (file: string): string => withoutOutputs(readFileSync(join(checkout, file), "utf8"));
 
+/** Replaces the examples' subnet with the lab's. */
+export const withLabAddresses = (text: string): string => text.replaceAll("192.0.2.", "10.77.0.");
+
 /** The values that a reader substitutes for the placeholders. */
 export interface Placeholders {
   controller: string;
@@ -19,12 +22,7 @@ export interface Placeholders {
 const programs =
   /^(npm|npx|cp|mkdir|rm|curl|apt-get|systemctl|echo|printf|runuser|psql|ansible-playbook|bulkhead|bulkhead-agent) /;
 
-const pages = [
-  "getting-started/install",
-  "getting-started/first-site",
-  "getting-started/production",
-  "guides/manual-setup",
-]
+const pages = ["getting-started/production", "guides/manual-setup"]
   .map((name) => readPage(`docs/${name}.md`))
   .join("\n");
 
@@ -94,7 +92,7 @@ export function installCommandFor(role: Role, suite: string): string {
 
 /** The documented nginx configuration, using the certificate that the controller's built-in CA has issued in `data`. */
 export function nginxSite(data: string): string {
-  const page = readPage("docs/guides/proxies.md");
+  const page = readPage("docs/guides/controller.md");
   const [, site = ""] = /^```nginx\n(.*?)^```$/ms.exec(page) ?? [];
   return site.replaceAll(/\/etc\/ssl\/\w+\/bulkhead/g, `${data}/secrets/tls/server`);
 }

@@ -41,7 +41,7 @@ const receiverState = (): Promise<string> => sh("client", `curl -fsS ${receiverU
 
 /** The shell block of the guide to the controller's backups that contains `text`. */
 function manualStep(text: string): string {
-  const blocks = readPage("docs/guides/backup.md").matchAll(/^ *```sh\n(.*?)^ *```$/gms);
+  const blocks = readPage("docs/guides/controller-backups.md").matchAll(/^ *```sh\n(.*?)^ *```$/gms);
   const found = [...blocks].map(([, block = ""]) => block.trim()).filter((block) => block.includes(text));
   expect(found, text).toHaveLength(1);
   return found.join();

@@ -4,7 +4,7 @@ import { chromium, expect, type Page } from "@playwright/test";
 import { checkout } from "../machines/manual.ts";
 import { isRenewing } from "./outputs.ts";
 
-/** Creates the first admin with `link`, whose host is reached at a local `port`, and gives `use` a page that is signed in. */
+/** Creates the first admin with `link`, whose host is reached at a local `port`, and gives `use` a page that is signed in. A link without a path signs that admin in again. */
 export async function inConsole(
   { link, port }: { link: string; port: number },
   use: (page: Page) => Promise<void>,
@@ -23,9 +23,12 @@ export async function inConsole(
     const page = await browser.newPage({ baseURL: origin, viewport, ignoreHTTPSErrors: true });
     await page.goto(link);
     await page.getByLabel("Email address").fill("admin@example.org");
-    await page.getByLabel("Name").fill("Admin");
+    const isFirst = new URL(link).pathname !== "/";
+    if (isFirst) await page.getByLabel("Name").fill("Admin");
     await page.getByLabel("Password").fill("two rooms and a wall");
-    await page.getByRole("button", { name: "Create administrator" }).click();
+    await page
+      .getByRole("button", { name: isFirst ? "Create administrator" : "Sign in", exact: true })
+      .click();
     await expect(page.getByRole("heading", { name: "Overview" })).toBeVisible({ timeout: 30_000 });
     await use(page);
   } finally {

@@ -1,12 +1,12 @@
-/** Follows the getting-started pages on bare machines, and then runs the commands that the manual shows during faults. */
+/** Follows the page to production on bare machines, and then runs the commands that the manual shows during faults. */
 import { it } from "vitest";
 import { loseBothNodes, losePrimary, loseWebHost, loseWitness } from "./faults.ts";
 import { deploySite, enrollMachines, prepareForProduction, useBareMachines } from "./site.ts";
 
 useBareMachines();
 
-it("install.md enrolls the machines", enrollMachines);
-it("first-site.md deploys the site", deploySite);
+it("production.md enrolls the machines", enrollMachines);
+it("production.md deploys the site", deploySite);
 it("production.md makes it ready", prepareForProduction);
 it("a web host loses power", loseWebHost);
 it("the primary loses power", losePrimary);

@@ -9,7 +9,11 @@ import { inConsole } from "./browser.ts";
 /** The lab has no route to this machine, so the connections pass through a socket in the node's shared directory. */
 async function startRelay(controller: string): Promise<{ port: number; close(): void }> {
   const socket = "--socket-property=SocketMode=0600 --socket-property=ListenStream=/run/lab/console.sock";
-  await sh(controller, `systemd-run ${socket} /usr/lib/systemd/systemd-socket-proxyd 127.0.0.1:7700`);
+  const isStarted = "test -S /run/lab/console.sock";
+  await sh(
+    controller,
+    `${isStarted} || systemd-run ${socket} /usr/lib/systemd/systemd-socket-proxyd 127.0.0.1:7700`,
+  );
   const server = createServer((browser) => {
     const node = connect(sharedFile(controller, "console.sock"));
     browser.pipe(node).pipe(browser);
@@ -20,8 +24,12 @@ async function startRelay(controller: string): Promise<{ port: number; close(): 
   return { port: (server.address() as AddressInfo).port, close: () => server.close() };
 }
 
+/** Known once the first admin exists. */
+let origin: string | undefined;
+
 export async function inSiteConsole(controller: string, use: (page: Page) => Promise<void>): Promise<void> {
-  const [link = ""] = /https:\S+/.exec(await runOn(controller, "bulkhead server setup-link")) ?? [];
+  const link = origin ?? /https:\S+/.exec(await runOn(controller, "bulkhead server setup-link"))?.[0] ?? "";
+  origin = new URL(link).origin;
   const relay = await startRelay(controller);
   try {
     await inConsole({ link, port: relay.port }, use);

@@ -1,4 +1,4 @@
-/** The manual's example site, made on bare machines by the commands of the getting-started pages. */
+/** The manual's example site, made on bare machines by the commands of the page to production. */
 import { afterAll, beforeAll, beforeEach, expect } from "vitest";
 import { owner, servedBy, snapshot, waitForHealthyPair } from "../fleet.ts";
 import { keepJournalsOnFailure } from "../journals.ts";
@@ -92,7 +92,7 @@ export async function enroll(node: string, role: string, tokens: string): Promis
   return asExample(result);
 }
 
-/** Follows install.md. */
+/** Follows production.md until the machines are enrolled. */
 export async function enrollMachines(): Promise<void> {
   await showOutputs("install", () => onController({ command: "bulkhead server setup-link" }));
   const tokens = await typeOn(controller, command(/nodes token --role/));
@@ -108,7 +108,7 @@ export async function enrollMachines(): Promise<void> {
   await showOutputs("enrolled", onController);
 }
 
-/** Follows first-site.md until the pair is protected. */
+/** Continues until the pair is protected. */
 export async function deploySite(): Promise<void> {
   await showOutputs("init", (block) =>
     onController(block, [
@@ -123,7 +123,7 @@ export async function deploySite(): Promise<void> {
   await showOutputs("fleet-file", onController);
 }
 
-/** Follows the rest of first-site.md, and production.md. */
+/** Follows the rest of production.md. */
 export async function prepareForProduction(): Promise<void> {
   await startWebhook();
   await showOutputs("deployed", async (block) => {

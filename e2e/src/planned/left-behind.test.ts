@@ -1,7 +1,6 @@
 /** What a takeover loses, and an upgrade of the operating system. Needs `--pairs replicated`. */
 import { beforeEach, expect, it, onTestFinished } from "vitest";
 import { cli } from "../cli.ts";
-import { Guide } from "../postgresql/guides.ts";
 import { nodes, patience, problems, protectedPair, sh, sql } from "../replicated/pair.ts";
 import { resetLab } from "../reset.ts";
 
@@ -27,7 +26,7 @@ it("names a slot and unlogged tables in what-if, the plans and the move", async 
     expect(await cli(0, ...command.split(" ")), command).toMatch(/unlogged tables in shop.*slot feed/s);
 });
 
-it("leads through an upgrade of glibc, and names the indexes until they are rebuilt", async () => {
+it("leads through an upgrade of glibc, rebuilds the indexes in the move, and names any that are outdated", async () => {
   for (const node of nodes) await sh(node, "localedef -i en_US -f UTF-8 en_US.UTF-8");
   await cli(0, "mscs", "restart", "data/sql/db");
   const { primary, replica } = await protectedPair();
@@ -50,11 +49,14 @@ it("leads through an upgrade of glibc, and names the indexes until they are rebu
   await upgrade(replica);
   expect(await cli(0, "maintain", replica, "--done")).toContain(`bulkhead maintain ${primary}`);
   expect(await cli(1, "patch", primary, "--dry-run")).toContain(`bulkhead maintain ${primary}`);
-  expect(await cli(0, "maintain", primary, "--yes")).toContain("reindexdb");
+  const index = (node: string) => sql(node, "\\c words\nSELECT pg_relation_filenode('names_name_key')");
+  const before = await index(primary);
+  expect(await cli(0, "maintain", primary, "--yes")).toMatch(/rebuilds\s+the\s+indexes/);
+  expect(await index(replica)).toMatch(new RegExp(`^(?!${before}$)\\d+$`));
 
   await sql(replica, "UPDATE pg_database SET datcollversion = '2.0' WHERE datname = 'words'");
   await expect.poll(problems, patience).toContain("another collation version: public.names_name_key.");
-  await sh(replica, new Guide("docs/guides/patching.md", { shop: "words" }).block("reindexdb"));
+  await sql(replica, "\\c words\nREINDEX TABLE names; ALTER DATABASE words REFRESH COLLATION VERSION");
   await expect.poll(problems, patience).not.toContain("names_name_key");
   await upgrade(primary);
   await cli(0, "maintain", primary, "--done");

@@ -1,4 +1,4 @@
-/** Follows docs/guides/routine-work.md. */
+/** Follows the recipes for HAProxy and for a scheduled job in docs/guides/operate.md. */
 import { beforeEach, expect, it, onTestFinished } from "vitest";
 import { cli } from "../cli.ts";
 import { deploy, snapshot, webHosts } from "../fleet.ts";
@@ -7,9 +7,10 @@ import { nodes, patience, protectedPair, sh, sql } from "../replicated/pair.ts";
 import { resetLab } from "../reset.ts";
 import { inNode, outputOf, vip } from "../system.ts";
 
-const guide = new Guide("docs/guides/routine-work.md", {
-  "192.168.1.31": "10.77.0.2",
-  "192.168.1.32": "10.77.0.3",
+const guide = new Guide("docs/guides/operate.md", {
+  proxy: "site",
+  "192.0.2.31": "10.77.0.2",
+  "192.0.2.32": "10.77.0.3",
 });
 const addRule = () => deploy((yaml) => yaml.replace(/^( +)rules:\n/m, `$&$1  ${guide.block("affinity")}`));
 const onHosts = (script: string) => Promise.all(webHosts.map((host) => sh(host, script)));

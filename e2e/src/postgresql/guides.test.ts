@@ -116,6 +116,8 @@ it("returns from a failed major upgrade, completes one, and then loses no row in
   // Debian's pgBackRest may not know a version after the packaged one.
   const old = debian(packagedVersion - 1);
   const guide = new Guide("docs/guides/postgresql-upgrade.md", { 15: old.version, 17: packagedVersion });
+  // The slice database-upgrade runs the job.
+  guide.block("database upgrade");
   await createClusters(old);
   await deployDatabase();
   await setUpBackups(backupGuide(old.version));

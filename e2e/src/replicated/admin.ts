@@ -10,7 +10,7 @@ export const scratch = "/var/lib/postgresql/scratch";
 /** Runs a script as postgres, with `$data`, `$etc` and the server's programs. */
 export function asAdmin(node: string, script: string): Promise<string> {
   const variables = `cd ${home}; major=$(basename $PWD); data=$PWD/main etc=/etc/postgresql/$major/main
-    PATH=/usr/lib/postgresql/$major/bin:$PATH`;
+    PATH=/usr/lib/postgresql/$major/bin:$PATH; export PGHOST=/run/postgresql`;
   return outputOf(node, [...asPostgres.split(" "), "sh", "-ec", `${variables}; ${script}`]);
 }
 

@@ -1,13 +1,13 @@
 /** The manual's Redis and its address for the replica, beside a replicated database on a pair without fencing. */
-import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { deploy, groupOwner, owner, pair, snapshot, withoutFencing } from "../fleet.ts";
+import { readPage, withLabAddresses } from "../machines/manual.ts";
 import { bulkhead, inNode, lab, mutate, query } from "../system.ts";
 import { heal, lose, mscs, nextWrite, nodes, problems, protectedPair, sh, whileWriting } from "./pair.ts";
 
 const soon = { timeout: 60_000, interval: 250 };
 const password = "OnlyForThisTest1";
-const manual = readFileSync(new URL("../../../docs/reference/mscs.md", import.meta.url), "utf8");
+const manual = withLabAddresses(readPage("docs/reference/mscs.md"));
 
 /** The first block in that language after a heading of the manual. */
 function block(heading: string, language: string): string {

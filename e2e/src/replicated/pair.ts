@@ -108,11 +108,20 @@ export async function nextWrite(): Promise<void> {
 interface Commits {
   /** How many were not acknowledged. */
   unknown: number;
+  acknowledgedAt: number[];
   missing: unknown[] | null;
 }
 
 /** Commits rows during `work`, and afterward expects every acknowledged one to exist. */
 export async function whileWriting(work: () => Promise<void>, outcome: Partial<Commits> = {}): Promise<void> {
+  await longestPause(work, outcome);
+}
+
+/** Like `whileWriting`. Resolves with the longest time without a commit, in milliseconds. */
+export async function longestPause(
+  work: () => Promise<void>,
+  outcome: Partial<Commits> = {},
+): Promise<number> {
   const writer = inClient<Commits>("ledger-writer.mjs", "10.77.0.50", stopFile, "50");
   try {
     await nextWrite();
@@ -123,4 +132,6 @@ export async function whileWriting(work: () => Promise<void>, outcome: Partial<C
     await writer;
   }
   expect(await writer).toMatchObject({ ...outcome, missing: [] });
+  const { acknowledgedAt } = await writer;
+  return Math.max(...acknowledgedAt.map((at, index) => at - (acknowledgedAt[index - 1] ?? at)));
 }

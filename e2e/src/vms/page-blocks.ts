@@ -1,9 +1,9 @@
 /** Reads the code blocks of a page of the manual, so that the tests run what the page says. */
-import { readPage } from "../machines/manual.ts";
+import { readPage, withLabAddresses } from "../machines/manual.ts";
 
 /** Returns a function that finds the page's first code block that contains `text`. */
 export function blocksOf(file: string): (text: string) => string {
-  const page = readPage(file);
+  const page = withLabAddresses(readPage(file));
   const blocks = [...page.matchAll(/^( *)```\w+\n(.*?)^ *```$/gms)].map(([, indent = "", code = ""]) =>
     code.replaceAll(new RegExp(`^${indent}`, "gm"), ""),
   );

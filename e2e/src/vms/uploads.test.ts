@@ -20,7 +20,8 @@ const machines = [db1, db2, witness, ...hosts];
 const uploads = "/var/lib/app/uploads";
 const patience = { timeout: slowMs, interval: 2_000 };
 
-const block = blocksOf("docs/guides/uploads-nfs.md");
+const pageBlock = blocksOf("docs/guides/uploads-nfs.md");
+const block = (text: string): string => pageBlock(text).replaceAll("10.77.0.53", "10.77.0.51");
 /** The machines have no network, and their images have the packages. */
 const commands = (text: string): string => block(text).replace(/^apt-get install \S+/m, "dpkg --status");
 

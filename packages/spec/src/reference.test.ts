@@ -18,6 +18,9 @@ function rows(fields: readonly Field[]): string[] {
 /** The fields that all probe kinds share are listed only once. */
 const isShared = (field: Field): boolean => probeFields.some((shared) => shared === field);
 
+/** The objects that have a section. One that is the same in a port rule and in a group is listed only once. */
+const listed = new Set<string>();
+
 /** A section for each object in and below these fields. */
 function sections(fields: readonly Field[], path: readonly string[] = []): string[] {
   return fields.flatMap((field) => {
@@ -29,6 +32,10 @@ function sections(fields: readonly Field[], path: readonly string[] = []): strin
         "A resource's `probe` has [the fields of a rule's](#probe), with [a few differences](mscs.md#probes).",
         "",
       ];
+    const content = JSON.stringify([field.name, members]);
+    if (path.at(-2) === "groups" && listed.has(content))
+      return [`A group's \`${field.name}\` has [the fields of a rule's](#${anchorOf(field.title)}).`, ""];
+    listed.add(content);
     const place = [...path, field.name, ...(field.kind === "map" ? ["NAME"] : [])];
     return [
       `${path.length === 0 ? "##" : "###"} ${field.title}`,
@@ -54,19 +61,19 @@ function typeRow({ type, title, agent, requires, defaults, ...data }: ResourceTy
   ];
   const runBy = agent === null ? "set in the resource" : `\`ocf:${agent.provider}:${agent.type}\``;
   const seconds = `${pendingTimeoutS} / ${looksAliveS} / ${isAliveS ?? "-"}`;
-  return `| [\`${type}\`](#${anchorOf(type, title)}) | ${title} | ${seconds} | ${needs.join("; ")} | ${runBy} |`;
+  return `| [\`${type}\`](#${anchorOf(`${type} ${title}`)}) | ${title} | ${seconds} | ${needs.join("; ")} | ${runBy} |`;
 }
 
-/** The anchor that GitHub generates for a type's heading. */
-const anchorOf = (type: string, title: string): string =>
-  `${type}-${title}`
+/** The anchor that GitHub generates for a heading. */
+const anchorOf = (heading: string): string =>
+  heading
     .toLowerCase()
     .replace(/[^\w\s-]/g, "")
     .replaceAll(" ", "-");
 
 it("docs/reference/fields.md has every field", async () => {
   const page = [
-    "# Fleet file reference",
+    "# Fields",
     "",
     "Every field of a [fleet file](fleet-file.md), with its values and default. This page is generated from the schema that starts in",
     "`packages/core/src/plan/fleet-fields.ts`.",

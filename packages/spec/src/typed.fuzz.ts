@@ -20,7 +20,9 @@ const bare = fc.oneof(
 test("preserves an unquoted string exactly as typed", async () => {
   await fc.assert(
     fc.property(bare, (typed) => {
-      const parsed = parseFleet(sample.replace("{ ip: 10.77.9.1 }", `{ ip: 10.77.9.1, plug: ${typed} }`));
+      const parsed = parseFleet(
+        sample.replace("{ ip: 198.51.100.11 }", `{ ip: 198.51.100.11, plug: ${typed} }`),
+      );
       if (!parsed.ok) throw new Error(JSON.stringify(parsed.problems));
       expect(parsed.intent.mscs["data"]?.fencing?.nodes["db-1"]?.["plug"]).toBe(typed);
     }),

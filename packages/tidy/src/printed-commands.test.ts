@@ -24,6 +24,7 @@ function unquotedValues(source: string): string[] {
 const exempt = [
   "agents/mscs/src/setup/drop-ins.ts",
   "agents/node/src/update/boot-rollback.ts",
+  "agents/postgresql/src/copies/recover-sql.ts",
   "apps/controller/src/base/secret-files.ts",
   "packages/nft/src/ruleset/render.ts",
   "packages/protocol/src/challenge.ts",

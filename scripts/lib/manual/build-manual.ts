@@ -12,25 +12,42 @@ export function buildManual(directory: string): void {
     fs.mkdirSync(path.dirname(path.join(directory, name)), { recursive: true });
     fs.writeFileSync(path.join(directory, name), content);
   };
-  for (const source of manualSources()) {
+  const sources = manualSources();
+  for (const source of sources) {
     const name = nameOf(source);
-    if (source.endsWith(".md")) write(`${name}.html`, layOut(render(source)));
+    if (source.endsWith(".md")) write(`${name}.html`, layOut(render(source, sources)));
     else write(name, fs.readFileSync(path.join(root, source)));
   }
   write("manual.css", fs.readFileSync(path.join(root, "scripts/lib/manual/manual.css")));
 }
 
-function render(source: string): string {
+const relativePath = /^(?!\w+:)[^#]+/;
+
+/** A link to a file that is not served becomes a footnote that names the file. */
+function render(source: string, served: readonly string[]): string {
+  const fileOf = (target: string): string => path.join(path.dirname(source), target);
+  const footnotes: string[] = [];
   const markdown = new Marked(gfmHeadingId(), {
     walkTokens(token) {
       if (token.type !== "link" && token.type !== "image") return;
-      token.href = (token.href as string).replace(
-        /^(?!\w+:)[^#]+/,
-        (target) => `/manual/${nameOf(path.join(path.dirname(source), target))}`,
+      token.href = (token.href as string).replace(relativePath, (target) =>
+        served.includes(fileOf(target)) ? `/manual/${nameOf(fileOf(target))}` : fileOf(target),
       );
     },
+    renderer: {
+      link({ href, tokens }) {
+        const [file] = relativePath.exec(href) ?? [];
+        if (file === undefined || file.startsWith("/manual/")) return false;
+        if (!footnotes.includes(file)) footnotes.push(file);
+        const number = footnotes.indexOf(file) + 1;
+        return `${this.parser.parseInline(tokens)}<sup><a href="#footnotes">${number}</a></sup>`;
+      },
+    },
   });
-  return markdown.parse(fs.readFileSync(path.join(root, source), "utf8"), { async: false });
+  const content = markdown.parse(fs.readFileSync(path.join(root, source), "utf8"), { async: false });
+  if (footnotes.length === 0) return content;
+  const items = footnotes.map((file) => `<li><code>${file}</code></li>\n`).join("");
+  return `${content}<hr>\n<p id="footnotes">In Bulkhead's repository:</p>\n<ol>\n${items}</ol>\n`;
 }
 
 function layOut(content: string): string {

@@ -4,7 +4,7 @@ import type { Part } from "./part.ts";
 /** Data, upgrades and the application. Keep the set under three hours: `npm test -- --list` adds it up. */
 const releaseSet = [
   /^backup-/,
-  /^database-(backup|move-in|interrupted-)/,
+  /^database-(backup|move-in|upgrade|interrupted-)/,
   /^replica-(faults|unfenced)/,
   /^postgresql-/,
   /^pair-commands$/,
@@ -57,7 +57,10 @@ export const codeOfSlices: readonly [names: RegExp, paths: readonly string[]][] 
     /^(machines|production|first-site|second-day|safe-defaults|manual)/,
     ["agents/node/src/enrollment", "apps/cli", "docs/getting-started"],
   ],
-  [/^safe-defaults$/, ["agents/postgresql", "docs/guides/backup.md", ...features("backup-copies")]],
+  [
+    /^safe-defaults$/,
+    ["agents/postgresql", "docs/guides/controller-backups.md", ...features("backup-copies")],
+  ],
   [/^manual-guides$/, ["docs/guides"]],
   [/package|^upgrade-/, ["scripts/lib/package", "agents/node/src/update", "packages/protocol", "prisma"]],
   [/^long-(unit|simulation|exploration|safeguards)$/, ["packages/core", "packages/testkit"]],

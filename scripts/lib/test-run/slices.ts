@@ -385,6 +385,7 @@ export const slices: readonly Part[] = [
     settings: "A database's figures, settings and clients",
     backup: "Backups from init to a restore on new machines, with S3 and sabotage",
     "move-in": "Following a server, Patroni and another pair, and cutting over",
+    "interrupted-upgrade": "A major upgrade that fails, or loses the controller or a node at each step",
     "interrupted-restore": "A restore that loses the controller or a node at each step",
     "interrupted-cutover": "A cutover that loses the controller or a node at each step",
   }).map(([file, title]) =>
@@ -394,9 +395,14 @@ export const slices: readonly Part[] = [
       programs: systemBuilder,
     }),
   ),
+  slice("database-upgrade", "Debian 12 to 13 on five machines, and then PostgreSQL 15 to 17 with 2 GB", {
+    folder: "databases",
+    files: ["both-upgrades.long"],
+    programs: { ...systemBuilder, ...headlessBrowser },
+  }),
   slice(
     "database-week",
-    "Locks, slow queries and passwords, with commands and in a browser, under a write load",
+    "Locks, slow queries, copies and passwords, with commands and in a browser, under a write load",
     {
       folder: "databases",
       files: ["week.long"],
