@@ -65,6 +65,23 @@ describe.skipIf(!canRunNodes)("ocf:bulkhead:replicated-postgresql", { timeout: 3
     await synchronous();
   });
 
+  it("repeats Pacemaker's check of a rejoining replica, except the first, and not forever", async () => {
+    const queriesOfCheck = async () => {
+      const before = second.queries();
+      expect((await second.call("monitor", { CALLER: "pacemaker-execd" })).code).toBe(0);
+      return second.queries() - before;
+    };
+    await call(second, "stop", "start");
+    // Without a check of the primary, the replica gets no grant.
+    const [firstCheck, repeated, later] = [
+      await queriesOfCheck(),
+      await queriesOfCheck(),
+      await queriesOfCheck(),
+    ];
+    expect(repeated).toBeGreaterThan(Math.max(firstCheck, later));
+    await synchronous();
+  });
+
   it("keeps a second resource away from the data directory", async () => {
     const other = (action: string) => first.call(action, { OCF_RESOURCE_INSTANCE: "reports.db" });
     await other("start");

@@ -18,18 +18,24 @@ update_guard() {
 
 # An adopted cluster's Corosync is not ours to stop.
 keep_guard() {
-  local guardian caller header
+  local guardian header
   remember call $$
   [ -e "$state/guarded" ] || return 0
   ! { recall guardian guardian && [ "/proc/$guardian/fd/9" -ef "$state/guard.lock" ]; } || return 0
-  read -r caller <"/proc/$PPID/comm" && read -r header <"$corosync_conf" || return
-  case "$caller:$header" in 'pacemaker-execd:# Written by bulkhead-agent'*) ;; *) return 0 ;; esac
+  is_called_by_pacemaker || return 0
+  read -r header <"$corosync_conf" || return
+  case "$header" in '# Written by bulkhead-agent'*) ;; *) return 0 ;; esac
   [ -p "$state/guard-pipe" ] || mkfifo -m 600 "$state/guard-pipe" || note_failed_write || return
   {
     flock -n 9 || return 0
     BULKHEAD_EXECUTOR=$PPID setsid bash --posix "$0" guard </dev/null >/dev/null 2>&1 &
     remember guardian $!
   } 9>"$state/guard.lock"
+}
+
+is_called_by_pacemaker() {
+  local caller
+  read -r caller <"/proc/$PPID/comm" && [ "$caller" = pacemaker-execd ]
 }
 
 guard() {

@@ -21,6 +21,7 @@ set_role() {
   note_answer
   forget_detachment
   forget_answer
+  expect_first_check
   forget since-role
 }
 

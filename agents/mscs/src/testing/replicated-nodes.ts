@@ -118,7 +118,7 @@ function nodeIn(home: string, number: number): ReplicatedNode {
   };
   return {
     async call(action, more = {}) {
-      const command = `${enter} sh -ec '${mounts}; ${openLog}; "$AGENT" ${action}; exit'`;
+      const command = `${enter} sh -ec '${mounts}; ${openLog}; printf %s "\${CALLER:-sh}" >/proc/self/comm; "$AGENT" ${action}; exit'`;
       const result = await sh(command, { ...env, ...more });
       rejectUnsetVariables(`${result.output}\n${readFileSync(`${home}/errors`, "utf8")}`);
       return result;

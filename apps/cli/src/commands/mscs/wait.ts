@@ -2,13 +2,13 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import { pairCommandSpec, targetName } from "@bulkhead/core/fields";
+import { pollPauseMs } from "@bulkhead/core/fleet";
 import type { PairOperation } from "@bulkhead/core/mscs";
 import type { Api } from "../../connect.ts";
 import { isTerminal } from "../../terminal.ts";
 
 export type StartedOperation = PairOperation & { node: string };
 
-const pollIntervalMs = 400;
 /** Extra time after the operation's deadline, to allow for delivery of the result and for clock skew. */
 const graceMs = 30_000;
 
@@ -18,14 +18,15 @@ export async function waitForOperation(
   started: StartedOperation,
   printLine: (line: string) => void,
 ): Promise<StartedOperation> {
-  const end = Date.now() + Math.max(0, started.deadlineAt - started.startedAt) + graceMs;
+  const began = Date.now();
+  const end = began + Math.max(0, started.deadlineAt - started.startedAt) + graceMs;
   let operation = started;
   let printed = 0;
   for (;;) {
     for (const { text } of operation.steps.slice(printed)) printLine(text);
     printed = operation.steps.length;
     if (operation.state !== "running" || Date.now() > end) return operation;
-    await pause(pollIntervalMs);
+    await pause(pollPauseMs(Date.now() - began));
     const { mscs } = await api.fleet.snapshot.query();
     operation = mscs.flatMap(({ acts }) => acts).find(({ id }) => id === operation.id) ?? operation;
   }
