@@ -139,7 +139,7 @@ export function createPairModule(context: ModuleContext, overrides: PairModuleOv
     },
 
     async observe(depth) {
-      if (depth === "health") await Promise.all([readiness.recheck(), member?.tracker.refresh()]);
+      if (depth !== "state") await Promise.all([readiness.recheck(), member?.tracker.refresh()]);
       else await member?.tracker.observe();
     },
 

@@ -40,6 +40,8 @@ import { WorkerRunner } from "./workers/worker-runner.ts";
 
 /** How often counters and connections are read. Peers and admins see data no fresher than this. */
 const samplePeriodMs = 1_000;
+/** A probe that runs again waits up to this long, because a server may still be carrying out a reload. */
+const reloadMs = 1_000;
 /** The pause between connection counts, as a multiple of the last count's duration. No pause while draining. */
 const countPauseFactor = 1_000;
 /** A host is at rest after this long without clients. Its counters show the next one. */
@@ -231,11 +233,13 @@ export class WlbsHost {
     if (depth === "state" || this.#loop === null) return;
     // A hook may start or stop a server.
     await this.#hooks.idle();
-    await this.#probes.recheck();
+    await this.#probes.recheck(depth === "health-now" ? 0 : reloadMs);
     await this.#driver.dispatch({ kind: "repaired" });
     await this.#driver.report();
     this.#listeners.expire();
-    await this.#samples.wait();
+    const sampled = this.#samples.wait();
+    this.#loop.nudge();
+    await sampled;
   }
 
   #withClientEvidence(view: RuleView): RuleView {

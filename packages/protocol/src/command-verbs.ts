@@ -61,7 +61,7 @@ const patchVerbs = [
  * - `node.database`: `request` is a `DatabaseRequest` as JSON.
  * - `node.inspect`: `query` is a `MachineQuery` as JSON. Returns a `MachineReport`.
  * - `node.logs`: `query` is a `JournalQuery` as JSON. Returns a `JournalPage`.
- * - `node.observe`: does nothing but name a stamp. With `depth` "health", it first runs its checks again.
+ * - `node.observe`: does nothing but name a stamp. With `depth` "health", it first runs its checks again, and with `now` at once.
  * - `node.restartUnit`: restarts `unit`, which a port rule of the applied policy must name.
  * - `node.survey` and `mscs.testDevice`: the first returns a `Survey`, optionally of an
  *   `address` and a site's `url`. The second asks a fence `device`, given as JSON, whether `target` is on. `sealed` has its password.

@@ -297,7 +297,7 @@ export class Agent {
       if (verb === "node.restartUnit")
         return await restartUnit(args.unit ?? "", this.#policies.frontPolicy, this.#options.systemctl);
       if (verb === "node.observe") {
-        if (args.depth === "health") await this.#policies.observe("health");
+        if (args.depth === "health") await this.#policies.observe(args.now ? "health-now" : "health");
         return { code: "ok", message: "" };
       }
       if (verb === "node.usage")

@@ -289,7 +289,7 @@ test("a recheck waits a second for a rare probe, also during an attempt", async 
   const { clock, asked, runner, service } = setUp();
   const startedAt = clock.monotonicMs();
   const finished: number[] = [];
-  const recheck = () => void runner.recheck().then(() => finished.push(clock.monotonicMs() - startedAt));
+  const recheck = () => void runner.recheck(1_000).then(() => finished.push(clock.monotonicMs() - startedAt));
   service.takesMs = 200;
   runner.use([ruleWith({ periodMs: 60_000 })], target);
   await clock.pass(31_000);
@@ -301,13 +301,23 @@ test("a recheck waits a second for a rare probe, also during an attempt", async 
   expect(finished).toEqual([32_200, 33_400]);
 });
 
+test("a recheck can begin at once, and the probe then keeps its period", async () => {
+  const { clock, asked, runner } = setUp();
+  const startedAt = clock.monotonicMs();
+  runner.use([ruleWith({ periodMs: 60_000 })], target);
+  await clock.pass(31_000);
+  void runner.recheck(0);
+  await clock.pass(70_000);
+  expect(asked.map((at) => at - startedAt)).toEqual([30_000, 31_000, 91_000]);
+});
+
 test("rechecks do not make a probe fail sooner than its period allows", async () => {
   const { clock, runner, seen, fail } = setUp();
   runner.use([ruleWith({ periodMs: 10_000 })], target);
   await clock.pass(6_000);
   fail("timed out");
   for (let second = 0; second < 10; second += 1) {
-    void runner.recheck();
+    void runner.recheck(1_000);
     await clock.pass(1_000);
   }
   expect(seen.verdicts.map(({ health }) => health)).toEqual(["healthy"]);

@@ -52,13 +52,10 @@ interface RunningProbe extends ProbeConfig, Trust {
   attempts: NextRead;
   /** When the next attempt begins. Null during an attempt. */
   dueAt: number | null;
-  /** A recheck waits for the next attempt. */
-  isWanted: boolean;
+  /** The longest pause before the next attempt. A recheck shortens it. */
+  withinMs: number;
   cancel(): void;
 }
-
-/** A recheck waits at most this long for an attempt. It is not immediate, because a server may still be carrying out a reload. */
-const recheckWithinMs = 1_000;
 
 const reportedKeys = ["health", "text", "unasked", "isOverdue"] as const;
 
@@ -125,10 +122,10 @@ export class ProbeRunner {
     }
   }
 
-  /** Resolves once every probe has made a new attempt, and that attempt agrees with its verdict. */
-  async recheck(): Promise<void> {
+  /** Resolves once every probe has made a new attempt, which begins within this time, and that attempt agrees with its verdict. */
+  async recheck(withinMs: number): Promise<void> {
     const probes = [...this.#running.values()].flat().map(async (running) => {
-      running.isWanted = true;
+      running.withinMs = Math.min(running.withinMs, withinMs);
       if (running.dueAt !== null) this.#schedule(running, running.dueAt - this.#options.clock.monotonicMs());
       do await running.attempts.wait();
       while (this.#isCurrent(running) && running.state.against > 0 && running.state.unasked === null);
@@ -186,7 +183,7 @@ export class ProbeRunner {
       state,
       attempts: new NextRead(),
       dueAt: null,
-      isWanted: false,
+      withinMs: Number.POSITIVE_INFINITY,
       cancel: () => undefined,
     };
     this.#schedule(running, isAwaited ? 0 : this.#options.random() * probe.periodMs);
@@ -214,8 +211,7 @@ export class ProbeRunner {
   #schedule(running: RunningProbe, usualMs: number): void {
     const { clock } = this.#options;
     // Results that would change the verdict keep their period, so that a recheck never shortens `fall` or `rise`.
-    const isEarly = running.isWanted && running.state.against === 0;
-    const delayMs = Math.max(0, isEarly ? Math.min(usualMs, recheckWithinMs) : usualMs);
+    const delayMs = Math.max(0, running.state.against === 0 ? Math.min(usualMs, running.withinMs) : usualMs);
     running.cancel();
     running.dueAt = clock.monotonicMs() + delayMs;
     running.cancel = clock.after(delayMs, () => void this.#run(running));
@@ -226,7 +222,7 @@ export class ProbeRunner {
     const { probe, target } = running;
     const onRecorded = running.attempts.begin();
     const startedAt = clock.monotonicMs();
-    Object.assign(running, { dueAt: null, isWanted: false });
+    Object.assign(running, { dueAt: null, withinMs: Number.POSITIVE_INFINITY });
     try {
       const outcome = await runCheck(probe.check, target);
       if (outcome.ok) running.certificate = outcome.certificate;

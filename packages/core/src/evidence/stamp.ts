@@ -22,8 +22,11 @@ export function covers(report: Stamp | null, result: Stamp): boolean {
     : report.generation >= result.generation;
 }
 
-/** `state` is what an agent can read at once. `health` also runs its probes, or checks a pair's prerequisites. */
-export type Depth = "state" | "health";
+/**
+ * `state` is what an agent can read at once. `health` also runs its probes, or checks a pair's prerequisites. The probes leave a server a
+ * moment to finish a reload, except with `health-now`.
+ */
+export type Depth = "state" | "health" | "health-now";
 
 export function unconfirmedText(node: string): string {
   return `Unconfirmed: ${node} has not reported the result. Check its state before you repeat the command.`;

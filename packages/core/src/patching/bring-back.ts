@@ -93,7 +93,7 @@ export function verify(turn: Turn, progress: Progress, proof: Proof = usualProof
       : end("done");
   const limitMs = settings.healthTimeoutS * 1000;
   const why = missing ?? turn.unconfirmed;
-  if (why === null) return waiting(say("steadying"));
+  if (why === null) return { ...waiting(say("steadying")), ...turn.pauseUntilHeld("steady", proof.steadyMs) };
   if (!turn.isOverdue(progress, limitMs)) return waiting(paragraph(say("returning"), why));
   return turn.leave(progress, paragraph(halt, say("unhealthy-after-return", machine.name, limitMs), why));
 }

@@ -60,7 +60,7 @@ export function drain(turn: Turn, progress: Progress): Decision {
   const pending = drainStep(turn, progress);
   const obstacle = hazard ?? turn.unserved(progress);
   // The probes of a host can change when it gives up its virtual IPs.
-  const depth = machine.role === "wlbs" ? "health" : "state";
+  const depth = machine.role === "wlbs" ? "health-now" : "state";
   if (turn.isConfirmed("drained", pending === null, depth) && obstacle === null) {
     const defects = Object.keys(machine.defects);
     const notes = (machine.cutOffs ?? []).flatMap(({ key, text }) =>

@@ -87,6 +87,12 @@ export class Turn {
     return isTrue && this.input.now - this.#streak(name).since >= forMs;
   }
 
+  /** Makes a wait end just when the condition will have held for this long, if that is within the usual second. */
+  pauseUntilHeld(name: string, forMs: number): Pick<Wait, "pauseMs"> {
+    const leftMs = this.#streak(name).since + forMs - this.input.now;
+    return leftMs > 0 && leftMs < 1_000 ? { pauseMs: leftMs } : {};
+  }
+
   /** The first of the condition's texts, once it has had one for this long without a break. */
   firstText(name: string, text: Message | null, forMs: number): Message | null {
     const streak = text && this.#streak(name, text);

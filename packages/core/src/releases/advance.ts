@@ -26,7 +26,7 @@ export interface Installation {
 }
 
 /** Shorter than in a patch run, because the probes run again before the host counts as healthy. */
-const steadiness = { steadyMs: 2_000, depth: "health" } as const;
+const steadiness = { steadyMs: 2_000, depth: "health-now" } as const;
 
 /** The release may have failed only because the application starts slowly, and the previous version is no faster. */
 const undoHealthTimeoutS = 300;

@@ -67,7 +67,7 @@ export class Confirmations {
     const policy = this.#options.fleetCache.policyOf(node);
     // A verdict can take an attempt that has just been missed, and then `fall` or `rise` more.
     const probesMs =
-      policy?.service === "wlbs" && depth === "health" ? 3 * slowestDetectionMs(policy.wlbs.rules) : 0;
+      policy?.service === "wlbs" && depth !== "state" ? 3 * slowestDetectionMs(policy.wlbs.rules) : 0;
     const receipt = await this.#ask(node, depth, confirmWithinMs + probesMs);
     return receipt ? this.confirm(receipt) : { state: "unconfirmed", node };
   }
@@ -104,7 +104,8 @@ export class Confirmations {
 
   async #ask(node: string, depth: Depth, timeoutMs: number): Promise<Receipt | null> {
     const { hub, live } = this.#options;
-    const result = await hub.command({ node, verb: "node.observe", args: { depth }, timeoutMs });
+    const args = depth === "health-now" ? { depth: "health", now: "true" } : { depth };
+    const result = await hub.command({ node, verb: "node.observe", args, timeoutMs });
     return result.code === "ok" ? live.receipt(node, result) : null;
   }
 }

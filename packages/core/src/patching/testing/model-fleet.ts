@@ -146,7 +146,7 @@ export class ModelFleet {
         this.#tick();
         const { observe: depth } = decision;
         const missing = this.unconfirmed ?? (this.#isOn(name) ? null : name);
-        if (depth === "health") this.onHealthCheck();
+        if (depth && depth !== "state") this.onHealthCheck();
         if (depth) watch = { ...watch, observation: { since: now, depth, missing } };
       }
     }

@@ -83,6 +83,20 @@ test.each<{
   expect(lab.host("web-1").state.intent.ruleStates).toEqual(run ? { http: "disabled" } : {});
 });
 
+test("a drain requests one count, as soon as that count can finish it", () => {
+  const lab = pair();
+  const host = lab.host("web-2");
+  const requests = () => host.effects.filter(({ kind }) => kind === "countNow").length;
+  lab.command("web-2", "drainstop");
+  lab.run(900);
+  expect(requests()).toBe(0);
+  lab.run(150);
+  expect(requests()).toBe(1);
+  lab.count("web-2", { http: [5], https: [] });
+  lab.run(3000);
+  expect([requests(), host.state.intent.run]).toEqual([1, "draining"]);
+});
+
 test("a drain stops at its deadline, and reports how many connections it closed", () => {
   const lab = pair();
   lab.command("web-2", "drainstop", 10_000);

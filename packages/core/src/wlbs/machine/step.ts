@@ -35,7 +35,7 @@ import {
   recordOwnPages,
   sendConnectionList,
 } from "../plane/connection-lists.ts";
-import { countConnections } from "../plane/drain.ts";
+import { countConnections, requestDrainCount } from "../plane/drain.ts";
 import { callRoll, receiveHoldings, recordPresent } from "../plane/holders.ts";
 import { announceHoldings } from "../plane/holdings.ts";
 import { renewLease } from "../plane/lease.ts";
@@ -274,6 +274,7 @@ function reevaluate(draft: Draft): void {
   if (isTakingPart(s) && !isListening(s, draft.now)) announceHoldings(draft);
   requestProbes(draft);
   requestSessionCount(draft);
+  requestDrainCount(draft);
   announceSessions(draft);
 }
 

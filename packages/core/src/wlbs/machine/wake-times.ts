@@ -1,6 +1,7 @@
 /** Computes when the state machine must run again if no event arrives. */
 import { failbackAt } from "../membership/failback.ts";
 import { votesFreeAt } from "../membership/majority.ts";
+import { drainCountAt } from "../plane/drain.ts";
 import { sessionUpdateAt } from "../plane/sticky.ts";
 import { timing, type WlbsState } from "../state/state.ts";
 
@@ -47,6 +48,7 @@ export function deadlineAfter(s: WlbsState, after: number): number {
     standing.stageSince + detectMs,
     s.tables.sending?.at,
     s.intent.drain?.deadline,
+    drainCountAt(s),
     s.clients.stickyWaitUntil,
     s.clients.handover?.until,
     sessionUpdateAt(s),

@@ -42,6 +42,20 @@ function recordOpenConnections(draft: Draft, event: Count): void {
   intent.drain = { ...intent.drain, samples: [...recent, { at: now, open: event.open }] };
 }
 
+/** When a count can first finish the drain. Null once that count has been requested. */
+export function drainCountAt({ intent, kernel }: WlbsState): number | null {
+  return intent.drain && kernel.countAskedFor !== kernel.drainingSince
+    ? kernel.drainingSince + HANDSHAKE_MS
+    : null;
+}
+
+/** The agent's own next count could be a second later. */
+export function requestDrainCount({ s, now, effects }: Draft): void {
+  if (now < (drainCountAt(s) ?? Number.POSITIVE_INFINITY)) return;
+  s.kernel.countAskedFor = s.kernel.drainingSince;
+  effects.push({ kind: "countNow" });
+}
+
 /** Records a connection count and drops empty draining buckets, except during a redistribution. */
 export function countConnections(draft: Draft, event: Count): void {
   const { s, now } = draft;

@@ -28,6 +28,8 @@ export interface Kernel {
   /** When the kernel last confirmed a newly draining bucket (Infinity if unconfirmed), and when draining buckets were last trimmed. */
   drainingSince: number;
   trimmedAt: number;
+  /** The `drainingSince` for which a drain has requested its first count. */
+  countAskedFor: number;
   /** Incremented whenever connections may have ended up outside this host's own buckets. */
   releases: number;
   /** Why the kernel rejected the last plane, and when to retry. */
@@ -51,6 +53,7 @@ export function initialKernel(): Kernel {
     servesFrom: null,
     drainingSince: 0,
     trimmedAt: 0,
+    countAskedFor: 0,
     releases: 0,
     fault: null,
   };
