@@ -10,7 +10,7 @@ export const pingTimers = "corosync-cmapctl | awk '/knet_ping_/ { print $NF }' |
 const onBoth = (script: string): Promise<string[]> =>
   Promise.all(nodes.map((node) => outputOf(node, ["sh", "-c", script])));
 
-/** Fails if a node loses a link or the token, or doesn't end with Corosync's own ping timers. */
+/** Fails if a node loses a link or the token, or doesn't end with that token's ping timers. */
 export async function changeToken(
   tokenMs: number,
   change = (): Promise<unknown> => deploy((yaml) => withTiming(yaml, tokenMs)),
@@ -19,5 +19,5 @@ export async function changeToken(
   expect(before.join()).toMatch(/down_count.*operational_token_lost/s);
   await change();
   expect(await onBoth(losses), `at ${tokenMs} ms`).toEqual(before);
-  expect(await onBoth(pingTimers)).toEqual(nodes.map(() => `${tokenMs / 4}\n${tokenMs / 2}\n`));
+  expect(await onBoth(pingTimers)).toEqual(nodes.map(() => `${tokenMs / 5}\n${tokenMs / 2}\n`));
 }

@@ -21,12 +21,13 @@ describe.skipIf(!tiers.includes("back"))("a change of timing", { timeout: 600_00
 
   it("is completed by an updated agent, if a released one left the old ping timers", async () => {
     await changeToken(5_000);
-    for (const tokenMs of [1_000, 5_000])
-      await sh("db-2", `sed -i 's/^  token: .*/  token: ${tokenMs}/' ${conf} && corosync-cfgtool -R`);
+    const oldTimers = "s/ping_interval: .*/ping_interval: 250/; s/ping_timeout: .*/ping_timeout: 500/";
+    await sh("db-2", `sed -i '${oldTimers}' ${conf} && corosync-cfgtool -R`);
+    await sh("db-2", `sed -i '/^  interface {/,/^  }/d' ${conf}`);
     expect(await sh("db-2", pingTimers)).toBe("250\n500\n");
     await changeToken(5_000, async () => {
       await sh("db-2", "systemctl restart bulkhead-agent");
-      await expect.poll(() => sh("db-2", pingTimers), { timeout: 60_000 }).toBe("1250\n2500\n");
+      await expect.poll(() => sh("db-2", pingTimers), { timeout: 60_000 }).toBe("1000\n2500\n");
       await waitForHealthyPair();
     });
   });

@@ -38,22 +38,22 @@ it("changes the only link at once when the other node is offline, and always lea
 });
 
 it.each([
-  [1_000, 5_000, ["knet_ping_interval: 250, knet_ping_timeout: 2500", "token: 5000"]],
-  [10_000, 3_000, ["knet_ping_interval: 750, knet_ping_timeout: 5000", "token: 3000"]],
-  [3_001, 30_000, ["knet_ping_interval: 750, knet_ping_timeout: 15000", "token: 30000, hold: 400"]],
-])("changes the token from %i to %i through timers that suit both", async (from, to, [pings, final]) => {
+  [1_000, 5_000, ["5000 200 2500", "5000 1000 2500"]],
+  [10_000, 3_000, ["3000 600 5000", "3000 600 1500"]],
+  [3_001, 30_000, ["30000 400 600 15000", "30000 400 6000 15000"]],
+])("changes the token from %i to %i through timers that suit both", async (from, to, expected) => {
   await using it = await createHarness();
   await it.module.apply(nodePolicy({ ...policy, tokenMs: from }), secrets);
   const reloads: { timers: string | undefined; at: number }[] = [];
   it.runner.reloadCorosync = async () => {
     const file = await readFile(it.paths.corosyncConf, "utf8");
     reloads.push({
-      timers: file.match(/(token|hold|knet_\w+): \d+/g)?.join(", "),
+      timers: file.match(/(?<=(token|hold|knet_ping_\w+): )\d+/g)?.join(" "),
       at: it.clock.monotonicMs(),
     });
   };
   await it.module.apply(nodePolicy({ ...policy, tokenMs: to }), secrets);
-  expect(reloads.map(({ timers }) => timers)).toEqual([`${final}, ${pings}`, final]);
+  expect(reloads.map(({ timers }) => timers)).toEqual(expected);
   expect((reloads[1]?.at ?? 0) - (reloads[0]?.at ?? 0)).toBeGreaterThan(1_000);
 });
 
@@ -78,8 +78,8 @@ it.each([
 );
 
 it.each([
-  ["a shorter token", [500], ["250 2500", undefined]],
-  ["a longer token", [5_000], ["1250 5000", undefined]],
+  ["a shorter token", [500], ["200 2500", "1000 2500"]],
+  ["a longer token", [5_000], ["1000 5000", "1000 2500"]],
   ["this token", [2_500], []],
   ["this token, beside a removed link", [2_500, 500], []],
 ])("reloads an unchanged file only for old ping timers: those of %s", async (_, timeoutsMs, expected) => {
@@ -90,18 +90,21 @@ it.each([
   files.length = 0;
   it.runner.pingTimeouts = async () => new Map(timeoutsMs.entries());
   await it.module.apply(unchanged, secrets);
-  expect(files.map((file) => file.match(/(?<=knet_\w+: )\d+/g)?.join(" "))).toEqual(expected);
+  expect(files.map((file) => file.match(/(?<=knet_ping_\w+: )\d+/g)?.join(" "))).toEqual(expected);
 });
 
-it("adds the hold time to a released agent's file without a reload", async () => {
+it("loads its timers in place of a released agent's, with one reload", async () => {
   await using it = await createHarness();
   const slow = nodePolicy({ ...policy, tokenMs: 10_000 });
   await it.module.apply(slow, secrets);
   const file = await readFile(it.paths.corosyncConf, "utf8");
-  await writeFile(it.paths.corosyncConf, file.replace("  hold: 400\n", ""));
+  await writeFile(
+    it.paths.corosyncConf,
+    file.replace("consensus: 2500", "consensus: 5000").replace(/ {2}interface \{[^}]*\}\n/, ""),
+  );
   await it.module.apply(slow, secrets);
-  expect(await readFile(it.paths.corosyncConf, "utf8")).toContain("  hold: 400\n");
-  expect(it.runner.calls).not.toContain("reload corosync");
+  expect(await readFile(it.paths.corosyncConf, "utf8")).toBe(file);
+  expect(it.runner.calls.filter((call) => call === "reload corosync")).toHaveLength(1);
 });
 
 it("keeps the old link until the other node responds on the new one, and reports that", async () => {

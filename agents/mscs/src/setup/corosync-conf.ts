@@ -12,13 +12,7 @@ import {
   type MscsPolicy,
   nextLinks,
 } from "@bulkhead/core/mscs";
-import {
-  corosyncConf,
-  formerTokens,
-  listedNodes,
-  needsReload,
-  type PacemakerRunner,
-} from "@bulkhead/pacemaker";
+import { corosyncConf, formerTokens, listedNodes, type PacemakerRunner } from "@bulkhead/pacemaker";
 import {
   createSerialQueue,
   type Logger,
@@ -114,13 +108,13 @@ export class CorosyncConf {
       current[link] ? ms : [],
     );
     const formerTokensMs = formerTokens(policy.tokenMs, text, pingTimeoutsMs);
-    if (mustReload || formerTokensMs.length > 0 || needsReload(text, this.#text(target, last))) {
+    if (mustReload || formerTokensMs.length > 0 || text !== this.#text(target, last)) {
       const load = async (): Promise<void> => {
         if (formerTokensMs.length > 0) await this.#changeToken({ ...target, formerTokensMs }, current);
         await this.#load(target, [current, ...steps]);
       };
       await (quorum?.isForced ? preserveQuorumDuring(this.#options, load) : load());
-    } else await this.#save(target, last);
+    }
     this.#pending = areSameLinks(last, wanted) ? null : { target, text: pendingText(node, policy, last) };
   }
 
@@ -141,8 +135,7 @@ export class CorosyncConf {
 
   /**
    * knet uses a new ping interval at once, but the new timeout up to a second later. Changing both together can take
-   * every link down, and split the pair. The next reload returns to the default timers, which Corosync derives from the
-   * token before that reload (through 3.1.10).
+   * every link down, and split the pair. So this reload uses timers that suit both tokens.
    */
   async #changeToken(target: Target, links: Links): Promise<void> {
     await this.#load(target, [links]);

@@ -1,22 +1,28 @@
 /** Compares heartbeat timeouts with the platform, and with the pauses that the machines have logged. */
 import { defineMessages, type NodePlatform } from "../fleet/index.ts";
 import { plural } from "../format/format.ts";
-import type { MscsPolicy } from "../mscs/index.ts";
+import { consensusMs, type MscsPolicy } from "../mscs/index.ts";
 import { recommendedTimers } from "../plan/index.ts";
 import { createRisk } from "./create.ts";
 import type { ReportValue } from "./machine-report.ts";
 import type { Member } from "./member.ts";
 import type { Risk } from "./risk.ts";
 
-/** A node is fenced after the token and consensus timeouts. An adopted pair usually has Corosync's longer consensus. */
-const fencingFactors = { made: 1.5, adopted: 2.2 };
+/** The longest safe pause, in tokens. After a pause, Corosync's links need the remaining time to come back. */
+const safeTokens = { made: 0.75, adopted: 1.1 };
 
 const seconds = (ms: number): string => `${Number((ms / 1_000).toFixed(ms < 1_000 ? 2 : 1))} s`;
 
+/** A node is fenced after the token and consensus timeouts. An adopted pair usually has Corosync's default consensus. */
 function toleratedMs({ role, policy }: Member): number {
-  return role === "host"
-    ? policy.heartbeat.periodMs * policy.heartbeat.tolerance
-    : policy.tokenMs * fencingFactors[policy.engine];
+  if (role === "host") return policy.heartbeat.periodMs * policy.heartbeat.tolerance;
+  return policy.tokenMs + (policy.engine === "made" ? consensusMs(policy.tokenMs) : 1.2 * policy.tokenMs);
+}
+
+function safePauseMs(member: Member): number {
+  return member.role === "host"
+    ? toleratedMs(member) / 2
+    : member.policy.tokenMs * safeTokens[member.policy.engine];
 }
 
 type Machine = { node: string; platform: NodePlatform | undefined };
@@ -54,9 +60,9 @@ const say = defineMessages({
     const setting =
       member.role === "host"
         ? `the heartbeat's periodMs times tolerance to ${safeMs}`
-        : `tokenMs to ${Math.ceil(safeMs / fencingFactors.made / 1_000) * 1_000}`;
+        : `tokenMs to ${Math.ceil(safeMs / (2 * safeTokens.made) / 1_000) * 1_000}`;
     return {
-      message: `${member.node} has paused for ${seconds(longestMs)}. Only pauses below ${seconds(limitMs / 2)} are safe, and it counts as failed after ${seconds(limitMs)} at the latest.`,
+      message: `${member.node} has paused for ${seconds(longestMs)}. Only pauses below ${seconds(safePauseMs(member))} are safe, and it counts as failed after ${seconds(limitMs)} at the latest.`,
       evidence: [
         `Its journal has ${plural(long.length, "such pause")} in the last 30 days.`,
         ...long.slice(0, 3).map(({ at, ms }) => `${seconds(ms)} at ${new Date(at).toISOString()}`),
@@ -93,7 +99,7 @@ export function timerRisks(
 
 export function pauseRisks(member: Member, pauses: ReportValue<"pauses">): Risk[] {
   const limitMs = toleratedMs(member);
-  const long = pauses.filter(({ ms }) => ms >= limitMs / 2).sort((a, b) => b.ms - a.ms);
+  const long = pauses.filter(({ ms }) => ms >= safePauseMs(member)).sort((a, b) => b.ms - a.ms);
   const [longest] = long;
   if (longest === undefined || member.role === "witness") return [];
   const severity = member.role === "node" && longest.ms >= limitMs ? "error" : "warn";

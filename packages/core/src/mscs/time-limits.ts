@@ -11,7 +11,7 @@ export interface PairTimeLimits {
    * that Corosync is still waiting for keeps its witness connection. The man page advises against changing it, hence this justification.
    */
   witnessSync: number;
-  /** By then, the peer has noticed a node's reset, which takes 1.5 token timeouts. */
+  /** By then, the peer has noticed a node's reset, which takes the token and consensus timeouts. */
   resetNoticed: number;
   /** The recommended limit for a fence device that another level follows. */
   fenceAttempt: number;
@@ -72,6 +72,9 @@ export function pairTimeLimits(tokenMs: number): PairTimeLimits {
     drillFailover: tokens(18, 180_000),
   };
 }
+
+/** Corosync's consensus timeout in a pair that Bulkhead has made (docs/internals/decisions/0010). A busy node needs the minimum. */
+export const consensusMs = (tokenMs: number): number => Math.max(500, Math.round(tokenMs / 4));
 
 /** For the settings of Pacemaker and systemd, which take whole seconds. */
 export const limitSeconds = (name: keyof PairTimeLimits, tokenMs: number): number =>

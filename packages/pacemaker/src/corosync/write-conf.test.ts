@@ -12,7 +12,7 @@ it("matches the golden file and starts with our header", async () => {
 
 it("enforces the minimum token timeout", () => {
   expect(corosyncConf({ ...pairPolicy, tokenMs: 300 })).toContain("token: 1000\n  consensus: 500\n");
-  expect(corosyncConf({ ...pairPolicy, tokenMs: 3000 })).toContain("token: 3000\n  consensus: 1500\n");
+  expect(corosyncConf({ ...pairPolicy, tokenMs: 3000 })).toContain("token: 3000\n  consensus: 750\n");
 });
 
 it("gives each node an address on each link", () => {

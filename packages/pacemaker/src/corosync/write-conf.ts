@@ -1,5 +1,6 @@
 /** Generates a pair's corosync.conf, which is identical on both nodes. */
 import {
+  consensusMs,
   hasReplicatedDatabase,
   type Links,
   linksOf,
@@ -14,12 +15,6 @@ import {
  */
 export const corosyncConfHeader = "# Written by bulkhead-agent. Changes by hand are overwritten.";
 
-/**
- * The consensus timeout as a fraction of the token timeout. Corosync's default of 1.2 is meant for three or
- * more nodes; its man page says that less than one token is safe for two, and cman used 0.2. A hung node is
- * fenced after token plus consensus, which is at least 1.5 s.
- */
-const consensusRatio = 0.5;
 /**
  * How often a token is retransmitted before it is considered lost. Corosync derives the idle token hold time
  * from this (180 ms with the default of 4, 68 ms with 10), and a new membership takes one hold time to
@@ -56,7 +51,7 @@ interface ConfOptions {
 export function corosyncConf(
   policy: MscsPolicy,
   evicted: string | null = null,
-  { logs = "/var/log/corosync", links = linksOf(policy), formerTokensMs }: ConfOptions = {},
+  { logs = "/var/log/corosync", links = linksOf(policy), formerTokensMs = [] }: ConfOptions = {},
 ): string {
   const nodes = policy.nodes
     .map((node, place) => ({ ...node, addresses: links.map((link) => link?.[place] ?? null) }))
@@ -71,10 +66,10 @@ export function corosyncConf(
       "crypto_cipher: aes256",
       "crypto_hash: sha256",
       `token: ${tokenMs}`,
-      `consensus: ${Math.round(tokenMs * consensusRatio)}`,
+      `consensus: ${consensusMs(tokenMs)}`,
       `token_retransmits_before_loss_const: ${tokenRetransmits}`,
       ...(tokenMs > shortHoldTokenMs ? [`hold: ${holdMaxMs}`] : []),
-      ...(formerTokensMs === undefined ? [] : pingLines(links, [...formerTokensMs, tokenMs])),
+      ...pingLines(links, [...formerTokensMs, tokenMs]),
     ]),
     block("nodelist", nodes.flatMap(nodeLines)),
     block("quorum", ["provider: corosync_votequorum", ...quorumLines(policy, nodes.length)]),
@@ -83,11 +78,15 @@ export function corosyncConf(
   ].join("\n");
 }
 
-/** Ping timers that suit all of the tokens. By default, Corosync pings four times per token, and gives a link up after half of it. */
+/**
+ * Ping timers that suit all of the tokens. After a pause, a link is up again within 0.4 tokens instead of Corosync's 0.75, which makes up
+ * for the short consensus timeout (docs/internals/decisions/0010).
+ */
 function pingLines(links: Links, tokensMs: readonly number[]): string[] {
   const timers = [
-    `knet_ping_interval: ${Math.floor(Math.min(...tokensMs) / 4)}`,
+    `knet_ping_interval: ${Math.floor(Math.min(...tokensMs) / 5)}`,
     `knet_ping_timeout: ${Math.floor(Math.max(...tokensMs) / 2)}`,
+    "knet_pong_count: 1",
   ];
   return links.flatMap((link, number) =>
     link === null ? [] : nested("interface", [`linknumber: ${number}`, ...timers]),
@@ -102,12 +101,6 @@ export function formerTokens(tokenMs: number, text: string, pingTimeoutsMs: read
   const listedMs = Number(/^ {2}token: (\d+)$/m.exec(text)?.[1] ?? tokenMsMin);
   const stale = pingTimeoutsMs.filter((ms) => ms !== Math.floor(tokenMs / 2)).map((ms) => 2 * ms);
   return listedMs === tokenMs ? stale : [listedMs, ...stale];
-}
-
-/** An agent update adds the hold time. That is no reason to reload, because it matters only when a new token reloads both nodes anyway. */
-export function needsReload(before: string, after: string): boolean {
-  const withoutHold = (text: string): string => text.replace(/^ {2}hold: .*\n/m, "");
-  return withoutHold(before) !== withoutHold(after);
 }
 
 /** The part of a generated corosync.conf that qdevice reads only at startup, or an empty string if there is none. */
