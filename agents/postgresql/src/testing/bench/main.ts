@@ -1,4 +1,4 @@
-/** `npm run bench:backups`: times full backups and restores of 2 GB, in turns with pgBackRest at its default settings. */
+/** `npm run bench:backups`: times full backups and restores of 2 GB, and the archiving of WAL, in turns with pgBackRest at its default settings. */
 import { join } from "node:path";
 import { execute, executeOk } from "@bulkhead/runtime";
 import type { Row } from "@bulkhead/testkit/results/rows";
@@ -7,6 +7,7 @@ import { asOwner, emptyDirectory, untimed, writeAsOwner } from "../../backups/pr
 import { readStanza } from "../../backups/repository.ts";
 import { restoreFiles } from "../../restores/replay.ts";
 import { programs, Site, stanza } from "../backup-site.ts";
+import { archivingRows } from "./archiving.ts";
 
 const rounds = 3;
 /** pgbench writes 15 MB per unit. */
@@ -99,6 +100,7 @@ try {
       ours: restore,
       theirs: () => plain(`--pg1-path=${copyDirectory}/data`, "restore"),
     }),
+    ...(await archivingRows(site, rounds)),
   ];
   process.stdout.write(`${tableText(rows)}\n`);
 } finally {
