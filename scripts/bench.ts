@@ -77,6 +77,15 @@ const usageTruth = `Usage: npm run bench:truth -- [options]
 Requires root and the packages for the lab's back tier. Exits with 1 if a goal is missed.
 `;
 
+const usageEveryday = `Usage: npm run bench:everyday -- [options]
+
+  --only LIST       tasks whose names begin with these words, comma separated (default all)
+  --sizes LIST      small, large, or both (default small,large)
+  --help            show this help
+
+Requires root, Chromium, the packages for the lab's back tier, and 25 GB of disk space. Exits with 1 if a task fails.
+`;
+
 const againstPatroni = ["replicated", "replicated-rest", "host-loss", "busy-host-loss"];
 
 const program = "agents/wlbs/src/testing/bench/main.ts";
@@ -90,6 +99,7 @@ async function main(): Promise<number> {
   if (tier === "lab") return benchLab(rest);
   if (tier === "keepalived") return benchKeepalived(rest);
   if (tier === "backups") return benchBackups(rest);
+  if (tier === "everyday") return benchEveryday(rest);
   if (tier === "truth") return benchTruth(rest);
   const { args, assumeYes, isList } = readWlbsOptions(tier, rest);
   stopOnSignals(async () => {});
@@ -134,13 +144,29 @@ async function benchController(rest: string[]): Promise<number> {
   return benchDatabase([...args, "--only", only, ...(profile ? ["--profile", userPath(profile)] : [])]);
 }
 
-async function benchConsole(rest: string[]): Promise<number> {
-  parseArgumentsOrHelp({}, "Usage: npm run bench:console\n", rest);
+async function requireChromium(): Promise<void> {
   await setUpPackages();
   const chromium = await findChromium();
   if (chromium === null)
     throw new UserError("Chromium is not installed.", "Install it, or set CHROMIUM_PATH.", 3);
   process.env.CHROMIUM_PATH = chromium;
+}
+
+async function benchEveryday(rest: string[]): Promise<number> {
+  const options = { only: { type: "string" }, sizes: { type: "string", default: "small,large" } } as const;
+  const { only, sizes } = parseArgumentsOrHelp(options, usageEveryday, rest);
+  if (!/^(small|large|small,large)$/.test(sizes))
+    throw new UserError(`Unknown size "${sizes}".`, "Choose small, large or small,large.", 2);
+  await requireChromium();
+  // The data, its WAL, a restored copy and the previous data.
+  process.env.BULKHEAD_LAB_DISK_MB = "16384";
+  const args = ["--sizes", sizes, ...(only ? ["--only", only] : [])];
+  return runOnTemporarySystem({ program: "e2e/src/everyday/main.ts", args, startArguments: [] });
+}
+
+async function benchConsole(rest: string[]): Promise<number> {
+  parseArgumentsOrHelp({}, "Usage: npm run bench:console\n", rest);
+  await requireChromium();
   return runOnTemporarySystem({
     program: "e2e/src/first-load/main.ts",
     args: [],
@@ -263,7 +289,7 @@ function readWlbsOptions(tier: string | undefined, rest: string[]) {
   if (tier !== "wlbs")
     throw new UserError(
       `Unknown benchmark "${tier ?? ""}".`,
-      "Choose from: wlbs, mscs, audit, controller, console, lab, keepalived, backups, truth.",
+      "Choose from: wlbs, mscs, audit, controller, console, lab, keepalived, backups, everyday, truth.",
       2,
     );
   const args = rest.filter((word) => word !== "--yes");

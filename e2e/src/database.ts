@@ -12,16 +12,14 @@ function databaseDir(): string {
   return existsSync(own) ? own : `/var/lib/bulkhead-pg-${mark}`;
 }
 
-export async function connectAsOwner(): Promise<pg.Client> {
+export function ownerUrl(): string {
   const port = readFileSync(join(databaseDir(), "postmaster.pid"), "utf8").split("\n")[3] ?? "";
   const password = readFileSync(join(data, "secrets/pg.password"), "utf8").trim();
-  const client = new pg.Client({
-    host: "127.0.0.1",
-    port: Number(port),
-    user: "bulkhead",
-    database: "bulkhead",
-    password,
-  });
+  return `postgresql://bulkhead:${encodeURIComponent(password)}@127.0.0.1:${port}/bulkhead`;
+}
+
+export async function connectAsOwner(): Promise<pg.Client> {
+  const client = new pg.Client(ownerUrl());
   await client.connect();
   return client;
 }

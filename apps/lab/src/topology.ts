@@ -112,7 +112,7 @@ const ownDisk = (index: number, pair: PairNumber, pairs: PairChoice): DiskSpec =
   name: `db-${index}`,
   pair,
   mount: "/var/lib/postgresql",
-  sizeBytes: 2048 * mebibyte,
+  sizeBytes: Number(process.env["BULKHEAD_LAB_DISK_MB"] ?? 2048) * mebibyte,
   content:
     pairs === "recommended"
       ? "debian-role"

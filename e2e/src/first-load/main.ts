@@ -1,29 +1,15 @@
 /** Measures the JavaScript that a browser with an empty cache downloads for the overview, compared with an empty page. */
 import { gzipSync } from "node:zlib";
-import { chromium, type Response } from "@playwright/test";
+import type { Response } from "@playwright/test";
+import { createFirstAdmin, launchBrowser } from "../first-admin.ts";
 import { url } from "../system.ts";
 
 const goalKb = 250;
 /** Scripts that a page loads after its first render count too. */
 const lingerMs = 3_000;
 
-const browser = await chromium.launch({
-  executablePath: process.env["CHROMIUM_PATH"] ?? "",
-  args: ["--disable-background-networking"],
-});
-
-async function signIn() {
-  const page = await browser.newPage();
-  await page.goto(process.env["BULKHEAD_SETUP_URL"] ?? "");
-  await page.getByLabel("Name").fill("Ada Admin");
-  await page.getByLabel("Email address").fill("ada@example.org");
-  await page.getByLabel("Password").fill("two rooms and a wall");
-  await page.getByRole("button", { name: "Create administrator" }).click();
-  await page.locator("[data-link=live]").waitFor();
-  return await page.context().storageState();
-}
-
-const storageState = await signIn();
+const browser = await launchBrowser();
+const storageState = await (await createFirstAdmin(browser)).context().storageState();
 
 /** Total script size in kB: compressed with gzip, and as the controller sent it. */
 async function load(path: string, shown: string): Promise<{ gzip: number; sent: number }> {

@@ -11,7 +11,13 @@ ALTER TABLE visits OWNER TO shop;
 CREATE TABLE ledger (seq bigint PRIMARY KEY, written timestamptz NOT NULL DEFAULT clock_timestamp());
 ALTER TABLE ledger OWNER TO shop;
 `;
-const hostRules = ["local all all trust", "host shop shop 10.77.0.0/24 trust", ""].join("\n");
+const hostRules = [
+  "local all all trust",
+  "host shop shop 10.77.0.0/24 trust",
+  // For the users of `bulkhead database create`.
+  "host sameuser all 10.77.0.0/24 scram-sha-256",
+  "",
+].join("\n");
 /** Debian's rules, and the one that the role `postgresql` adds. */
 const roleRules = [
   "local all all peer",

@@ -1,19 +1,21 @@
 /**
  * Fills the audit log quickly by disabling triggers as the database owner and computing the chain directly.
  */
-import { type AuditEvent, genesisHash, serializeEvent } from "@bulkhead/core/audit";
+import { type AuditEvent, serializeEvent } from "@bulkhead/core/audit";
 import pg from "pg";
 import { sha256 } from "../../index.ts";
 import { fleetEvent } from "./fleet-events.ts";
 
 const batch = 5_000;
 
-/** The log must be empty. */
+/** Appends events until the log has `count`. */
 export async function fillLog(ownerUrl: string, count: number): Promise<void> {
   const client = new pg.Client({ connectionString: ownerUrl });
   await client.connect();
   await client.query("set session_replication_role = replica");
-  let head = { seq: 0, hash: genesisHash };
+  await client.query("begin");
+  const locked = await client.query('select "seq"::int, "hash" from "AuditHead" for update');
+  let head = locked.rows[0] as { seq: number; hash: string };
   while (head.seq < count) {
     const rows: { event: AuditEvent; values: unknown[] }[] = [];
     while (rows.length < batch && head.seq < count) {
@@ -39,6 +41,7 @@ export async function fillLog(ownerUrl: string, count: number): Promise<void> {
     );
   }
   await client.query('update "AuditHead" set "seq" = $1, "hash" = $2', [head.seq, head.hash]);
+  await client.query("commit");
   await client.query('vacuum analyze "AuditEvent"');
   await client.end();
 }
