@@ -12,7 +12,7 @@ import { rebuildsRow, setUpPatroni, tightestPatroni } from "./patroni.ts";
 const figure = "host-loss";
 
 /** In this order, because a pair can raise its timers while it runs. */
-const goals = { metal: 0.3, virtual: 0.45 };
+const goals = { metal: 0.22, virtual: 0.33 };
 
 const commit = "INSERT INTO visits VALUES ('bench', 1) ON CONFLICT (host) DO UPDATE SET count = 1";
 
