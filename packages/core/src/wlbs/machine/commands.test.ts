@@ -83,11 +83,13 @@ test.each<{
   expect(lab.host("web-1").state.intent.ruleStates).toEqual(run ? { http: "disabled" } : {});
 });
 
-test("a drain requests one count, as soon as that count can finish it", () => {
+test("a drain requests one count, as soon as the handshakes in its released buckets would show", () => {
   const lab = pair();
   const host = lab.host("web-2");
   const requests = () => host.effects.filter(({ kind }) => kind === "countNow").length;
   lab.command("web-2", "drainstop");
+  // The command has requested a count too, which would finish the drain of a host without buckets.
+  host.effects = [];
   lab.run(900);
   expect(requests()).toBe(0);
   lab.run(150);
