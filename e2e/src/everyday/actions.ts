@@ -38,7 +38,7 @@ const changeWeight = (): Promise<void> => edit("wlbs.web.rules.site.weights", { 
 async function move(): Promise<void> {
   const order = { verb: "move", object: { kind: "group", name: "sql" } };
   const { id } = await api<Job>("mscs/command", { cluster: "data", order, confirm: true });
-  const { state, message } = await api<Job>(`mscs/waitForOperation?cluster=data&id=${id}&timeoutS=120`);
+  const { state, message } = await api<Job>(`mscs/waitForOperation?cluster=data&id=${id}&timeoutS=50`);
   if (state !== "done") throw new Error(`The move is ${state}: ${message}`);
 }
 
@@ -81,6 +81,9 @@ export async function prepareActions(): Promise<void> {
   const script = "echo '#!/bin/sh' >/etc/bulkhead/release; chmod 755 /etc/bulkhead/release";
   for (const host of ["web-1", "web-2", "web-3"]) await outputOf(host, ["sh", "-c", script]);
   await command("database create sql everyday");
+  const isIdle = async (): Promise<boolean> => (await api<Job[]>("jobs/list?state=running")).length === 0;
+  const hasBackup = async (): Promise<boolean> => (await api<Job[]>("jobs/list?kind=backup")).length > 0;
+  await until("the first backup", async () => ((await hasBackup()) && (await isIdle())) || null, 300_000);
   // Each machine counts its updates once, and they all share the CPUs.
   const isCounted = async (): Promise<boolean> =>
     !JSON.stringify(await api("nodes/usage")).includes('"counting"');
