@@ -1,4 +1,4 @@
-/** What a client can and cannot do in a database's copy. */
+/** Checks of a client's rights in a database's copy. */
 import { expect } from "vitest";
 import { inNode } from "../system.ts";
 

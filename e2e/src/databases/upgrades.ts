@@ -1,4 +1,4 @@
-/** What the tests of both upgrades put into the database, and ask of it. */
+/** The data and the queries of both upgrade tests. */
 import { expect } from "vitest";
 import { nodes, protectedPair, sql } from "../replicated/pair.ts";
 

@@ -1,4 +1,4 @@
-/** What the benchmark times, and the three interfaces through which it does that. */
+/** The benchmark's tasks, and the three interfaces through which it runs them. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Page } from "@playwright/test";

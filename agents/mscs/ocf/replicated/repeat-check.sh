@@ -4,6 +4,7 @@
 # Pacemaker's transition waits for the first check of a role, and may still have to start the rest of the group.
 expect_first_check() {
   forget since-repeating
+  # A full file system must not fail a promotion. It has no room for the timer either, so no check repeats.
   remember_flag first-check || :
 }
 

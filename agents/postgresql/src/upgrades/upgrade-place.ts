@@ -27,7 +27,7 @@ export const pendingConfigOf = ({ to }: UpgradePlace): string => `${to.config}.b
 export const retiredConfigOf = ({ from, suffix }: UpgradePlace): string => `${from.config}.old-${suffix}`;
 export const keptDataOf = ({ from, suffix }: UpgradePlace): string => `${from.data}.old-${suffix}`;
 
-/** What the rehearsal has learned for initdb, and the new control file as pg_upgrade has left it. */
+/** The rehearsal's findings for initdb, and the new control file after pg_upgrade. */
 export const notesOf = ({ to }: UpgradePlace): Record<"initdb" | "control", string> => ({
   initdb: join(dirname(to.config), "bulkhead-initdb.json"),
   control: join(dirname(to.config), "bulkhead-control"),

@@ -183,7 +183,7 @@ export async function undoUpgrade(run: Execute, place: UpgradePlace, isPrimary: 
   await renameIfThere(run, retiredConfigOf(place), from.config);
   await discardRestore(run, from.data);
   await enableOld(run, place);
-  // With this file, whoever starts the server outside the pair gets a read-only one.
+  // With this file, a server that is started outside the pair is read-only.
   if (isPrimary) await asOwner(run, ["touch", "-a", join(from.data, "standby.signal")]);
   if (await exists(run, pendingConfigOf(place))) await asOwner(run, ["rm", "-r", dirname(to.config)]);
   return `${place.node} has PostgreSQL ${from.major} again.`;

@@ -1,4 +1,4 @@
-/** A TCP relay that stands in for a distant repository. The kernel may have no netem. */
+/** A TCP relay that simulates a distant repository. The kernel may have no netem. */
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 

@@ -1,4 +1,4 @@
-/** What a job does after it has halted or was canceled. None of it can be canceled, and all of it can be repeated. */
+/** The cleanup after a job has halted or was canceled. Its steps cannot be canceled, and are safe to repeat. */
 import type { Database, DatabaseTask, TaskState } from "@bulkhead/core/mscs";
 import type { Job } from "../../jobs/job-kind.ts";
 import { askDatabase } from "../../nodes/ask-database.ts";

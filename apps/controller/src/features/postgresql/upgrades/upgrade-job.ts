@@ -108,7 +108,7 @@ export class UpgradeJob implements JobKind {
   readonly cancelEffect =
     "Until the new version has started, the database returns to the old one with every commit. After that, it keeps the new version.";
   readonly #context: PostgresqlContext;
-  /** What a halted job could not undo. Without an entry, it has not tried. */
+  /** The changes that a halted job could not undo. Without an entry, it has not tried. */
   readonly #leftovers = new WeakMap<Job, Message[]>();
 
   constructor(context: PostgresqlContext) {
