@@ -100,6 +100,17 @@ test("a host that is cut off leaves the others' clients alone, and has their lis
   expect(prompted(one)).toEqual([2]);
 });
 
+test.each([300, 5000])("the same holds if another host's agent died %i ms before the cut", (ms) => {
+  const [one, two, three] = start();
+  list(two, 2);
+  list(three, 3);
+  lab.run(500);
+  three.kill();
+  lab.run(ms);
+  cutOff(one, 10_000);
+  expect(prompted(one)).toEqual([]);
+});
+
 test("long lists are sent at a limited rate", () => {
   const hosts = start(8);
   for (const host of hosts) list(host, ...Array(2000).fill(1));

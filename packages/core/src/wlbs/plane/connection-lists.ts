@@ -3,6 +3,7 @@
  * packet that could be reset (docs/internals/decisions/0027).
  */
 import { epochText } from "../membership/epoch.ts";
+import { livePeers } from "../membership/peer-tracking.ts";
 import type { Pages } from "../state/connection-lists.ts";
 import { isSettled } from "../state/kernel.ts";
 import { hasConverged } from "../state/membership.ts";
@@ -69,16 +70,22 @@ export function receiveConnectionList({ s }: Draft, message: ConnectionList): vo
 }
 
 /** Waits until the kernel resets the lost connections, because a client answers only one unexpected packet in half a second. */
-export function promptLostClients({ s, effects }: Draft): void {
+export function promptLostClients({ s, now, effects }: Draft): void {
   const { lists, holdings, standing } = s;
   if (holdings.spared === null || !hasConverged(standing) || !isSettled(s)) return;
-  const lost = holdings.lost.filter((node) => !lists.lost.includes(node));
+  const handled = lists.lost;
+  const lost = holdings.lost.filter((node) => !handled.includes(node));
   lists.lost = holdings.lost;
   if (lost.length === 0) return;
   const pages = lost.flatMap((node) => [...(lists.others.get(node)?.pages.values() ?? [])]);
-  lists.others = new Map([...lists.others].filter(([node]) => !lost.includes(node)));
-  // If most hosts vanish at once, this one is more likely to be cut off, and the others still serve their clients.
-  const vanished = lost.filter((node) => !holdings.holders.get(node)?.hasLeft);
+  // If most hosts vanish at once, this one is more likely to be cut off, and the others still serve their clients. Their roll calls
+  // may end at different times, so every silent host counts.
+  const heard = livePeers(s, now).map(({ beat }) => beat.node);
+  const vanished = [...holdings.holders].flatMap(([node, { hasLeft }]) =>
+    hasLeft || heard.includes(node) || handled.includes(node) ? [] : [node],
+  );
   const isMinority = vanished.length > (standing.view?.members.length ?? 0);
+  const discarded = isMinority ? [...lost, ...vanished] : lost;
+  lists.others = new Map([...lists.others].filter(([node]) => !discarded.includes(node)));
   if (pages.length > 0 && !isMinority) effects.push({ kind: "promptClients", pages });
 }
