@@ -41,7 +41,7 @@ describe.skipIf(!canRunScenarios)("faults on one host", () => {
     { fault: "nft fails", text: "Operation not permitted", cure: "retries automatically" },
     { fault: "nft hangs", text: "has not responded for 2 s", cure: "retries automatically" },
   ] as const)(
-    "$fault: is reported with its fix, and the host is taken over and recovers without losing a connection",
+    "$fault: is reported with its fix, and the host is taken over and recovers without losing a silent connection",
     ({ fault, text, cure }) => {
       const { finding, onHost2, during, after, held } = results[fault];
       expect(finding).toMatchObject({
@@ -54,6 +54,13 @@ describe.skipIf(!canRunScenarios)("faults on one host", () => {
       expect(held).toMatchObject({ same: 60, of: 60 });
     },
   );
+
+  test("an unplugged host loses exactly its own lasting connections, and returns", () => {
+    const { onHost2, held, after } = results["link, with lasting connections"];
+    expect(onHost2).toBeGreaterThan(0);
+    expect(held).toMatchObject({ same: 60 - onHost2, of: 60 });
+    expect(Object.keys(after)).toEqual(allHosts);
+  });
 
   test.each(["renamed", "renamed back", "bridged", "moved while the agent was down"] as const)(
     "%s: the host follows its dedicated IP and loses no connection",

@@ -25,8 +25,6 @@ interface Probe {
 }
 
 const held = new Map<string, Held[]>();
-/** Sets whose name was used again. They stay open, so that a wrong reset of an old connection shows. */
-const replaced: Held[] = [];
 let probes: Probe[] = [];
 let probing: Promise<void>[] = [];
 let isProbing = false;
@@ -66,7 +64,6 @@ async function hold(name: string, port: number, count: number): Promise<unknown>
     return { address, port: socket.localPort ?? 0, host: host ?? "nobody", socket };
   });
   const opened = await Promise.all(opening);
-  replaced.push(...(held.get(name) ?? []));
   held.set(name, opened);
   return { connections: opened.map(({ address, port: local, host }) => ({ address, port: local, host })) };
 }
@@ -179,10 +176,6 @@ async function answer(question: Record<string, unknown>): Promise<unknown> {
   if (verb === "check") return check(name);
   if (verb === "broken")
     return { hosts: held.get(name)?.flatMap((one) => (one.socket.errored ? [one.host] : [])) };
-  if (verb === "drop-all") {
-    await close([...replaced, ...[...held.values()].flat()].filter((one) => one.host === host));
-    return {};
-  }
   if (verb === "drop") return drop(name, host ?? null);
   if (verb === "drop-silently") return dropSilently(name, host ?? "");
   if (verb === "datagrams") return datagrams(port, Number(question["bytes"] ?? 10));

@@ -22,6 +22,7 @@ table inet watching {
   counter refused { }
   set answers4 { typeof ip daddr . tcp dport . tcp ackseq . tcp sequence; flags dynamic; size 65535; }
   set answers6 { typeof ip6 daddr . tcp dport . tcp ackseq . tcp sequence; flags dynamic; size 65535; }
+  chain prompts { type filter hook input priority -1; }
   chain in {
     type filter hook input priority 0;
     tcp flags rst socket mark 0 counter name refused
@@ -86,9 +87,18 @@ export async function drop(name: string, host?: string): Promise<void> {
   await Promise.all(both.map((client) => client.ask({ verb: "drop", name, host })));
 }
 
-/** Closes every connection to a host that will become unreachable. The other hosts take it for dead, and reset its lasting ones. */
-export async function dropAllTo({ name }: Host): Promise<void> {
-  await Promise.all(both.map((client) => client.ask({ verb: "drop-all", host: name })));
+/**
+ * The other hosts take an unreachable host for dead, and prompt the clients of its lasting connections, which ends those. Without the
+ * prompts the clients stay silent, so every connection must survive the host's absence, whatever its age.
+ */
+export async function ignoringPrompts<T>(run: () => Promise<T>): Promise<T> {
+  const prompt = "tcp flags syn,ack / syn,ack tcp ackseq 0 tcp sequence 0";
+  inside(clientNamespace, `nft add rule inet watching prompts ${prompt} drop`);
+  try {
+    return await run();
+  } finally {
+    inside(clientNamespace, "nft flush chain inet watching prompts");
+  }
 }
 
 /** Opens and closes new connections, and counts how many each host accepted. */

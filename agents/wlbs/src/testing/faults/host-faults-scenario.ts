@@ -1,5 +1,6 @@
 /** Faults of host 2's interface, nftables, disk and agent process. The other hosts must keep serving. */
 
+import { setTimeout as delay } from "node:timers/promises";
 import { inside, monotonicNowMs, sh, timed, until } from "../namespaces.ts";
 import { statusOf } from "../reports.ts";
 import { vip } from "../scenario-policy.ts";
@@ -7,11 +8,12 @@ import {
   acceptCounts,
   answers,
   beginProbing,
+  broken,
   check,
   drop,
-  dropAllTo,
   endProbing,
   hold,
+  ignoringPrompts,
   takenOver,
 } from "./clients.ts";
 import {
@@ -42,13 +44,10 @@ interface Fault {
   relieve(): void | Promise<void>;
   /** The kind of problem that the host must report. */
   finding: string;
-  /** The host's kernel keeps answering the other hosts. */
-  staysReachable?: true;
 }
 
 /** Injects a fault while connections are open, waits for its report and the takeover, then clears it and waits for recovery. */
-async function injectFault({ strike, relieve, finding: kind, staysReachable }: Fault): Promise<unknown> {
-  if (!staysReachable) await dropAllTo(second);
+async function injectFault({ strike, relieve, finding: kind }: Fault): Promise<unknown> {
   const held = await hold("held", 80, 60);
   const onHost2 = held.filter(({ host }) => host === "host-2").length;
   const since = monotonicNowMs();
@@ -70,13 +69,15 @@ async function injectFault({ strike, relieve, finding: kind, staysReachable }: F
   };
 }
 
+const makeUnreachable = (fault: Fault): Promise<unknown> => ignoringPrompts(() => injectFault(fault));
+
 await section("boot", async () => {
   const codes = await Promise.all(hosts.map((host) => startAgent(host)));
   return { codes, calmMs: await waitUntilHealthy() };
 });
 
 await section("link", () =>
-  injectFault({
+  makeUnreachable({
     strike: () => void sh("ip link set host-2 down"),
     relieve: () => void sh("ip link set host-2 up"),
     finding: "media-disconnected",
@@ -84,7 +85,7 @@ await section("link", () =>
 );
 
 await section("deleted", () =>
-  injectFault({
+  makeUnreachable({
     strike: () => void here("ip link del eth0"),
     relieve: () => plugIn(second.namespace),
     finding: "no-interface",
@@ -118,7 +119,6 @@ await section("nft fails", () =>
     strike: () => replaceNft('echo "Error: Could not process rule: Operation not permitted" >&2; exit 1'),
     relieve: restoreNft,
     finding: "kernel-refuses",
-    staysReachable: true,
   }),
 );
 
@@ -127,7 +127,6 @@ await section("nft hangs", () =>
     strike: () => replaceNft("exec sleep 600"),
     relieve: restoreNft,
     finding: "kernel-refuses",
-    staysReachable: true,
   }),
 );
 
@@ -252,7 +251,7 @@ await section("stopped process", async () => {
 const ownIpv4 = "10.9.0.2/24";
 
 await section("address gone", () =>
-  injectFault({
+  makeUnreachable({
     strike: () => void here(`ip addr del ${ownIpv4} dev eth0`),
     relieve: () => void here(`ip addr add ${ownIpv4} dev eth0`),
     finding: "no-dedicated-ip",
@@ -262,7 +261,7 @@ await section("address gone", () =>
 const addBridge = "ip link add br1 type bridge; ip link set eth0 master br1; ip link set br1 up";
 
 await section("port of a bridge", () =>
-  injectFault({
+  makeUnreachable({
     strike: () => void here(addBridge),
     relieve: () => void here("ip link del br1"),
     finding: "interface-is-port",
@@ -278,14 +277,16 @@ const vipInterfaces = (): string[] =>
 
 /** The dedicated IP moves to the interface `name`. */
 async function follow(name: string, move: () => unknown): Promise<unknown> {
-  await dropAllTo(second);
   const held = await hold("held", 80, 60);
-  await move();
-  await until(`the virtual IPs to be on ${name}`, () => vipInterfaces().join() === `${name},${name}`);
-  await until("the host to report it", () => (statusOf(second)?.interface ?? "eth0") === name);
+  const calmMs = await ignoringPrompts(async () => {
+    await move();
+    await until(`the virtual IPs to be on ${name}`, () => vipInterfaces().join() === `${name},${name}`);
+    await until("the host to report it", () => (statusOf(second)?.interface ?? "eth0") === name);
+    return waitUntilHealthy();
+  });
   return {
     of: held.length,
-    calmMs: await waitUntilHealthy(),
+    calmMs,
     held: await check("held"),
     after: await acceptCounts(),
   };
@@ -328,7 +329,7 @@ await section("virtual IP removed", async () => {
   return { backMs };
 });
 
-// This comes last because the error is reported for a minute.
+// Nothing can wait for health after this, because the error is reported for a minute.
 await section("memory", async () => {
   const held = await hold("held", 80, 60);
   const before = statusOf(first)?.convergenceCount ?? 0;
@@ -341,4 +342,16 @@ await section("memory", async () => {
 });
 
 await section("answers", async () => answers());
+
+// This follows the count of resets, because it causes some.
+await section("link, with lasting connections", async () => {
+  const onHost2 = (await hold("lasting", 80, 60)).filter(({ host }) => host === second.name).length;
+  // Only connections of this age are promised.
+  await delay(5_000);
+  sh("ip link set host-2 down");
+  await until("the resets", async () => (await broken("lasting"))[second.name] === onHost2);
+  sh("ip link set host-2 up");
+  await until("its share", () => isBalanced());
+  return { onHost2, held: await check("lasting"), after: await acceptCounts() };
+});
 printResultsAndExit();

@@ -7,7 +7,7 @@ import type { WlbsPolicy, WlbsStatus } from "@bulkhead/core/wlbs";
 import { inside, monotonicNowMs, sh, timed, until } from "../namespaces.ts";
 import { isConverged, statusOf } from "../reports.ts";
 import { vip } from "../scenario-policy.ts";
-import { acceptCounts, answers, check, dropAllTo, hold } from "./clients.ts";
+import { acceptCounts, answers, check, hold, ignoringPrompts } from "./clients.ts";
 import {
   addHost,
   currentProblems,
@@ -112,8 +112,7 @@ await section("duplicate vip", async () => {
   return { found, bothMs };
 });
 
-await section("split", async () => {
-  await dropAllTo(third);
+async function splitAndMerge(): Promise<unknown> {
   const held = await hold("held", 80, 60);
   sh("ip link add br1 type bridge mcast_snooping 0; ip link set br1 up; ip link set host-3 master br1");
   const apart = (): boolean => isConverged([first, second], 2) && isConverged([third], 1);
@@ -130,7 +129,9 @@ await section("split", async () => {
     held: await check("held"),
     of: held.length,
   };
-});
+}
+
+await section("split", () => ignoringPrompts(splitAndMerge));
 
 /** A typical firewalld, ufw or nftables setup: allows the services and replies, and drops everything else. */
 const firewall =

@@ -50,6 +50,7 @@ interface DiskFaultResult {
 
 export interface HostFaultResults {
   link: FaultResult;
+  "link, with lasting connections": Pick<FaultResult, "onHost2" | "held" | "after">;
   deleted: FaultResult;
   "address gone": FaultResult;
   "port of a bridge": FaultResult;
