@@ -149,7 +149,7 @@ async function readMemory(): Promise<TrialFacts["memory"]> {
 function causeIn(log: string): string {
   const lines = log
     .split("\n")
-    .map((line) => line.replace(/^.*?\b(LOG|FATAL|ERROR|WARNING|HINT|DETAIL): +|^(postgres|psql): /, ""))
+    .map((line) => line.replace(/^.*?\b(LOG|FATAL|ERROR|WARNING|HINT|DETAIL): +|^(postgres|psql): |^\s+/, ""))
     .filter(
       (line) =>
         !/^$|^(starting Postgre|listening on|database system|configuration file .* contains errors)/.test(

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { verbatim } from "../fleet/index.ts";
-import type { MscsPolicy, ResourceView } from "../mscs/index.ts";
+import type { MscsPolicy, MscsResource, ResourceView } from "../mscs/index.ts";
 import { sampleCommon, sampleGroup, samplePair, sampleResourceView } from "../mscs/testing/sample.ts";
 import type { NodePolicy } from "../plan/index.ts";
 import type { Probe } from "../probes/index.ts";
@@ -172,6 +172,24 @@ describe("a deployment to a pair in maintenance", () => {
 
   it("is not confused with a group that has no resources yet", () => {
     expect(resultOf(changed, [])).toMatchObject({ result: "unverified", isNotable: false });
+  });
+});
+
+describe("a change of a replicated database", () => {
+  const database = (name: string, change: object) => {
+    const resource = { ...sampleCommon("db"), type: "replicatedPostgresql", port: 5432, ...change };
+    return pair({ groups: [sampleGroup({ name, resources: [resource as MscsResource] })] });
+  };
+
+  it.each([
+    ["sql", { settings: { work_mem: "8MB" } }, 0],
+    ["sql", { clients: ["host all all 192.0.2.0/24 scram-sha-256"] }, 0],
+    ["sql", { settings: { work_mem: "8MB" }, port: 5433 }, 3_000],
+    ["broken", { settings: { work_mem: "8MB" } }, 3_000],
+  ])("of %s by %j is watched for %i ms", (name, change, settleMs) => {
+    expect(watchesOf(database(name, {}), database(name, change))).toMatchObject([
+      { settleMs, resources: { db: "changed" } },
+    ]);
   });
 });
 

@@ -48,11 +48,11 @@ const maxCheckIntervalS = 60;
 export const missingEvidenceMs = 15_000;
 const maxRestartMs = 600_000;
 
-type IsServing = (rule: string) => boolean;
+type IsServing = (service: string) => boolean;
 
 /**
- * `before` is the policy that the node runs, and `isServing` is asked about its port rules. What the change removes or disables is not
- * watched, because the admin confirmed that.
+ * `before` is the policy that the node runs, and `isServing` is asked about its port rules and groups. What the change removes or
+ * disables is not watched, because the admin confirmed that.
  */
 export function watchesFor(before: NodePolicy | null, after: NodePolicy, isServing: IsServing): Watch[] {
   if (after.service === "wlbs") {
@@ -62,7 +62,7 @@ export function watchesFor(before: NodePolicy | null, after: NodePolicy, isServi
   }
   if (after.service !== "mscs") return [];
   const isSame = before?.service === "mscs" && before.mscs.cluster === after.mscs.cluster;
-  return groupWatches(isSame ? before.mscs : null, after.mscs);
+  return groupWatches(isSame ? before.mscs : null, after.mscs, isServing);
 }
 
 const isServed = ({ mode }: PortRule): boolean => mode !== "disabled";
@@ -163,7 +163,7 @@ function verdictMs(rule: PortRule): number {
 
 const quorumOf = ({ tokenMs, nodes, witness }: MscsPolicy): object => ({ tokenMs, nodes, witness });
 
-function groupWatches(before: MscsPolicy | null, after: MscsPolicy): Watch[] {
+function groupWatches(before: MscsPolicy | null, after: MscsPolicy, isServing: IsServing): Watch[] {
   const isPairSame = before !== null && isSameJson({ ...before, groups: [] }, { ...after, groups: [] });
   const changesQuorum =
     before !== null && after.engine === "made" && !isSameJson(quorumOf(before), quorumOf(after));
@@ -176,7 +176,9 @@ function groupWatches(before: MscsPolicy | null, after: MscsPolicy): Watch[] {
     );
     // Removing a resource can restart those that depended on it.
     const isSame = intervalsS.length === 0 && old?.resources.length === group.resources.length;
-    const checkMs = isSame ? 0 : Math.max(0, ...intervalsS) * 1000 + resourceMarginMs;
+    // The deployment waits until each server reports its new settings, and then has the service checked.
+    const isReloaded = old && isSameJson(undeclared(old), undeclared(group)) && isServing(group.name);
+    const checkMs = isSame || isReloaded ? 0 : Math.max(0, ...intervalsS) * 1000 + resourceMarginMs;
     const settleMs = Math.max(checkMs, changesQuorum ? pairTimeLimits(after.tokenMs).memberLoss : 0);
     // Each resource may have to stop and start.
     const restartMs = group.resources.reduce((sum, each) => sum + 2000 * timesOf(each).pendingTimeoutS, 0);
@@ -196,6 +198,13 @@ function groupWatches(before: MscsPolicy | null, after: MscsPolicy): Watch[] {
       },
     ];
   });
+}
+
+/** The resources without what PostgreSQL loads itself. */
+function undeclared({ resources }: MscsGroup): MscsResource[] {
+  return resources.map((each) =>
+    each.type === "replicatedPostgresql" ? { ...each, settings: {}, clients: [] } : each,
+  );
 }
 
 function changeOf(resource: MscsResource, before: MscsGroup | undefined): Watch["resources"][string] {
