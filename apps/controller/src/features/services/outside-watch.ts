@@ -23,6 +23,8 @@ export interface OutsideWatchOptions extends Pick<Base, "live" | "clock" | "log"
 interface Watched {
   checker: ServiceChecker;
   nodes: readonly string[];
+  /** The owners of the buckets when the last round began. */
+  table: string | null;
   /** Increases whenever a round in progress no longer counts. */
   version: number;
   isRunning: boolean;
@@ -51,7 +53,7 @@ export class OutsideWatch {
     this.#watched = new Map(
       targets.map((target) => {
         const checker = new ServiceChecker(target, paths, before.get(target.service)?.checker);
-        return [target.service, { checker, nodes: [], version: 0, isRunning: false }];
+        return [target.service, { checker, nodes: [], table: null, version: 0, isRunning: false }];
       }),
     );
     paths.keepOnly(targets.flatMap(pathsOf));
@@ -64,6 +66,13 @@ export class OutsideWatch {
     const watched = this.#watched.get(service);
     if (watched?.checker.follow(serving, failing)) {
       watched.nodes = [...serving, ...failing];
+      this.#restart(watched);
+    } else if (
+      watched?.checker.evidence.summary.uncovered.length &&
+      this.#tableOf(watched) !== watched.table
+    ) {
+      // A host passes its probes before it gets its buckets, so the last round could not reach it.
+      watched.checker.recheck();
       this.#restart(watched);
     }
     return watched?.checker.evidence;
@@ -138,7 +147,7 @@ export class OutsideWatch {
       observers.isAvailable(node),
     );
     const results = new Map<string, CheckResult[]>();
-    watched.isRunning = true;
+    Object.assign(watched, { table, isRunning: true });
     await Promise.all(
       [...round.checks].map(async ([observer, checks]) => {
         const answer = await observers.check(observer, checks);
@@ -148,7 +157,7 @@ export class OutsideWatch {
     if (watched.version !== version || this.#watched.get(target.service) !== watched) return;
     watched.isRunning = false;
     // The connections may have gone to other hosts than intended.
-    if (this.#tableOf(watched) !== table) return;
+    if (this.#tableOf(watched) !== table) return this.#startSoon();
     const before = JSON.stringify(checker.evidence);
     const attempts = checker.end(round, {
       now: clock.nowMs(),
