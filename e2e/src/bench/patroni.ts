@@ -137,7 +137,7 @@ async function rebuildReplica(): Promise<void> {
   await awaitSynchronous();
 }
 
-const awaitSynchronous = (): Promise<PatroniNode> =>
+export const awaitSynchronous = (): Promise<PatroniNode> =>
   until("Patroni to have a synchronous replica", protectedLeader, patroniPatienceMs);
 
 export const tightestPatroni: BenchPair = {

@@ -6,8 +6,8 @@ import { withPgbench } from "../planned/clients.ts";
 import { outputOf } from "../system.ts";
 import { restRows } from "./at-rest.ts";
 import { type BenchContext, type MscsBenchmark, measureAlternating, ratio, rowOf } from "./measure.ts";
-import { ourReplicated, plannedMove } from "./pairs.ts";
-import { patroniAddress, setUpPatroni, tightestPatroni } from "./patroni.ts";
+import { type BenchPair, ourReplicated, plannedMove } from "./pairs.ts";
+import { awaitSynchronous, patroniAddress, setUpPatroni, tightestPatroni } from "./patroni.ts";
 
 const figure = "replicated";
 
@@ -19,6 +19,29 @@ async function pauseSeconds(): Promise<number> {
   const { errors, longestMs } = await withPgbench(() => ourReplicated.move(to));
   if (errors.length > 0) throw new Error(errors.join("\n"));
   return longestMs / 1000;
+}
+
+/** From the request of a move until the former primary is a synchronous replica, in seconds. Bulkhead's command waits for that. */
+async function protectedAgainSeconds(pair: BenchPair): Promise<number> {
+  await pair.restore();
+  const owner = await pair.owner();
+  const startedAt = performance.now();
+  await pair.move(pair.nodes.find((node) => node !== owner) ?? "");
+  if (pair === tightestPatroni) await awaitSynchronous();
+  return (performance.now() - startedAt) / 1000;
+}
+
+async function protectedAgainRow({ rounds, log }: BenchContext): Promise<Row> {
+  const [ours, theirs]: [number[], number[]] = [[], []];
+  for (let round = 1; round <= rounds; round += 1) {
+    ours.push(await protectedAgainSeconds(ourReplicated));
+    theirs.push(await protectedAgainSeconds(tightestPatroni));
+    log(
+      `round ${round}: protected after ${ours.at(-1)?.toFixed(1)} s, Patroni ${theirs.at(-1)?.toFixed(1)} s`,
+    );
+  }
+  const label = { figure, what: "switchover, until protected", note: "", baseline: tightestPatroni.name };
+  return rowOf(label, [ours, theirs], ratio({ goal: 1, limit: 2 }));
 }
 
 /** Every move has one kind of client, as Patroni's has. */
@@ -95,7 +118,7 @@ export const replicated: MscsBenchmark = {
     // The web application would load only Bulkhead's database.
     await steadyTraffic("stop");
     await setUpPatroni();
-    return [await commitRow(context), ...(await switchoverRows(context))];
+    return [await commitRow(context), ...(await switchoverRows(context)), await protectedAgainRow(context)];
   },
 };
 

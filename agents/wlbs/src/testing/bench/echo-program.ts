@@ -18,10 +18,12 @@ const server = createServer({ noDelay: true }, (socket) => {
   socket.on("data", () => socket.write(`${name}\n`));
   socket.on("error", () => socket.destroy());
 });
-await new Promise<void>((resolve) => server.listen(5301, "0.0.0.0", 8192, resolve));
+await new Promise<void>((resolve) =>
+  server.listen({ port: 5301, host: "0.0.0.0", backlog: 8192, reusePort: true }, resolve),
+);
 
 // Replies come from the host's own address; the prober's sockets accept them from any source.
-const datagrams = createSocket({ type: "udp4", recvBufferSize: 4_000_000 });
+const datagrams = createSocket({ type: "udp4", recvBufferSize: 4_000_000, reusePort: true });
 datagrams.on("message", (text, peer) => {
   datagrams.send(`${text.toString("utf8")} ${name}`, peer.port, peer.address);
 });

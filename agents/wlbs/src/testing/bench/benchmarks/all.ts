@@ -8,6 +8,7 @@ import { haproxy } from "./haproxy.ts";
 import { idleHost } from "./idle-host.ts";
 import { keptConnections } from "./kept-connections.ts";
 import { lostConnections } from "./lost-connections.ts";
+import { manyConnections } from "./many-connections.ts";
 import { stability } from "./stability.ts";
 import { frontLoss, nlb, takeover } from "./takeover.ts";
 import { vipPath } from "./vip-path.ts";
@@ -20,6 +21,7 @@ export const benchmarks: readonly Benchmark[] = [
   direct,
   keptConnections,
   agentCost,
+  manyConnections,
   idleHost,
   takeover,
   frontLoss,
