@@ -234,7 +234,7 @@ export class WlbsHost {
     // A hook may start or stop a server.
     await this.#hooks.idle();
     await this.#probes.recheck(depth === "health-now" ? 0 : reloadMs);
-    await this.#driver.dispatch({ kind: "repaired" });
+    if (depth === "health") await this.#driver.dispatch({ kind: "repaired" });
     await this.#driver.report();
     this.#listeners.expire();
     const sampled = this.#samples.wait();

@@ -65,7 +65,7 @@ function usualProof(turn: Turn, progress: Progress): Proof {
 }
 
 /** Whether a host has the clients of all its former services again, and an outside check of each has reached it. */
-function servesObservers({ input: { fleet, machine } }: Turn, { owned = [] }: Progress): boolean {
+export function servesObservers({ input: { fleet, machine } }: Turn, { owned = [] }: Progress): boolean {
   const proven = servicesOf(fleet, machine).filter(
     (service) =>
       takesClients(service, machine) &&

@@ -36,6 +36,13 @@ export function baselineOf(fleet: PatchFleet, machine: Machine): Pick<Progress, 
   return { known: faultsOf(fleet).map(({ key }) => key), served: served.map(({ id }) => id) };
 }
 
+/** The keys of the faults that these nodes can have. */
+export function nodeFaultKeys({ services }: PatchFleet, nodes: readonly string[]): string[] {
+  return services.flatMap(({ id }) => nodes.map((node) => nodeFaultKey(id, node)));
+}
+
+const nodeFaultKey = (service: string, node: string): string => `node ${service} ${node}`;
+
 function replicaAddressIds(pairs: readonly PairState[]): string[] {
   return pairs.flatMap((pair) => replicaAddresses(pair).map((group) => serviceId(pair.name, group)));
 }
@@ -59,7 +66,7 @@ function nodeFaults({ id, cluster, nodes }: Service, taken: PatchFleet["taken"])
   return nodes
     .filter(({ node, health }) => ["fails", "lost", "silent"].includes(health) && !taken.has(node))
     .map((one) => ({
-      key: `node ${id} ${one.node}`,
+      key: nodeFaultKey(id, one.node),
       cluster,
       text: say("cannot-serve", id, one),
       isOutage: false,

@@ -98,7 +98,7 @@ export interface Watch {
 interface Observation {
   /** When the controller asked for it. */
   since: number;
-  /** Applies to the machine itself. Its partners only read their state. */
+  /** Applies to the machine itself, and to `alsoProbe`. Its other partners only read their state. */
   depth: Depth;
   /** The node that has not reported, if it is unconfirmed. */
   missing: string | null;
@@ -114,7 +114,14 @@ export const emptyWatch: Watch = { reply: null, report: null, streaks: {}, obser
 
 export type Decision =
   /** `observe` asks for an `Observation`, unless one is in progress. `pauseMs` replaces the usual pause until the next turn. */
-  | { kind: "wait"; text: Message; isBlocked: boolean; observe?: Depth; pauseMs?: number }
+  | {
+      kind: "wait";
+      text: Message;
+      isBlocked: boolean;
+      observe?: Depth;
+      alsoProbe?: string[];
+      pauseMs?: number;
+    }
   | { kind: "send"; action: Action; group?: string }
   | { kind: "store"; progress: Progress }
   /** `pending` gives up the cluster's lock, to continue later or never. `isLeftOut`: the run leaves the machine out of service. */

@@ -1,14 +1,16 @@
 /** One host of a release, and its migration. The controller's tests cover whole releases. */
 import { describe, expect, it } from "vitest";
 import { render, verbatim } from "../fleet/index.ts";
+import type { Progress } from "../patching/progress.ts";
 import { ModelFleet } from "../patching/testing/model-fleet.ts";
-import { advanceRelease } from "./advance.ts";
+import { advanceRelease, type Installation } from "./advance.ts";
 import { lockWaitText } from "./lock-waits.ts";
 import { advanceMigration, type MigrationState } from "./migration.ts";
+import { hostsToUndo, type ReleaseOutcome } from "./outcome.ts";
 import { planRelease } from "./plan.ts";
 import { releaseDefaults } from "./request.ts";
 
-function releasing(): ModelFleet {
+function releasing(others?: Installation["others"]): ModelFleet {
   const model = new ModelFleet();
   const machine = model.machine.bind(model);
   model.updateMs = 2_000;
@@ -21,7 +23,7 @@ function releasing(): ModelFleet {
     return advanceRelease(
       progress,
       { ...input, isUndoable: true },
-      { version: "2", isCatchUp: false, report },
+      { version: "2", isCatchUp: false, report, others },
     );
   };
   return model;
@@ -106,6 +108,87 @@ describe("a host", () => {
     expect(model.run("web-2", releaseDefaults).state).toBe("skipped");
     expect(model.actions).toEqual(["patch.start web-1"]);
   });
+});
+
+describe("the watch of a returned host", () => {
+  const changed = (...nodes: string[]) => nodes.map((node) => ({ node, worked: ["web/http"] }));
+
+  function watchedMs(waiting: string[], prepare: (model: ModelFleet) => unknown = () => {}) {
+    const model = releasing({ changed: [], waiting });
+    model.uncovered = [];
+    prepare(model);
+    let returnedAt = 0;
+    model.onSend = () => (returnedAt = model.now);
+    expect(model.run("web-1", releaseDefaults).state).toBe("done");
+    return model.now - returnedAt;
+  }
+
+  it("passes to the next host's step if a third host serves", () => {
+    expect(watchedMs(["web-2", "web-3"])).toBeLessThan(2_000);
+  });
+
+  it.each<[string, string[], (model: ModelFleet) => unknown]>([
+    ["no host follows", [], () => {}],
+    ["the third host fails", ["web-2"], (model) => (model.node("web-3").isBroken = true)],
+    ["the third host is in maintenance", ["web-2"], (model) => model.taken.set("web-3", "maintenance 1")],
+    ["the next host is stopped", ["web-2"], (model) => (model.node("web-2").standing = "out")],
+    ["the next host is in maintenance", ["web-2"], (model) => model.taken.set("web-2", "maintenance 1")],
+    ["no observer has reached it", ["web-2"], (model) => (model.uncovered = ["web-1"])],
+    ["nothing checks it from outside", ["web-2"], (model) => (model.uncovered = null)],
+  ])("stays with its own step if %s", (_, waiting, prepare) => {
+    expect(watchedMs(waiting, prepare)).toBeGreaterThanOrEqual(2_000);
+  });
+
+  it.each(["web-1", "web-2"])(
+    "returns the next host unchanged, and at once, if a new probe of %s fails",
+    (node) => {
+      const model = releasing({ changed: changed("web-1", "web-2"), waiting: [] });
+      model.onHealthCheck = (others) => (model.node(node).isBroken ||= others.includes(node));
+      expect(model.run("web-3", releaseDefaults)).toMatchObject({
+        state: "failed",
+        isLeftOut: false,
+        message: `${node} failed after it had returned with the new version. ${node} cannot serve web/http (fails). web-3 is back in service.`,
+      });
+      expect(model.actions).toEqual(["wlbs.drainstop web-3", "wlbs.start web-3"]);
+      expect(model.now).toBeLessThan(10_000);
+    },
+  );
+
+  it("takes no further host if one has failed between two steps", () => {
+    const model = releasing({ changed: changed("web-1"), waiting: ["web-3"] });
+    model.node("web-1").isBroken = true;
+    expect(model.run("web-2", releaseDefaults).state).toBe("failed");
+    expect(model.actions).toEqual([]);
+  });
+
+  it("ends a release only after a new probe of the first host", () => {
+    const model = releasing({ changed: changed("web-1", "web-2"), waiting: [] });
+    model.onHealthCheck = (others) =>
+      (model.node("web-1").isBroken ||= others.includes("web-1") && model.progress?.phase === "verify");
+    expect(model.run("web-3", releaseDefaults).state).toBe("failed");
+  });
+});
+
+it.each(["wlbs.drainstop", "patch.start", "wlbs.start"])(
+  "an undo finishes if another host breaks at its %s",
+  (at) => {
+    const model = releasing();
+    const undoes = { progress: { defects: [] } as unknown as Progress, isReturned: true };
+    model.onSend = (action) => (model.node("web-2").isBroken ||= action === at);
+    model.advance = (progress, input) => {
+      const report = input.watch.report && { ...input.watch.report, output: "" };
+      return advanceRelease(progress, input, { version: "2", isCatchUp: false, report, undoes });
+    };
+    expect(model.run("web-1", releaseDefaults)).toMatchObject({ state: "done" });
+    expect(model.now).toBeLessThan(12_000);
+  },
+);
+
+it("an undo begins with the host that is out of service, and then one that has broken", () => {
+  const states = { "web-1": "done", "web-2": "done", "web-3": "failed" };
+  const hosts = Object.entries(states).map(([node, state]) => ({ node, state, isChanged: true }));
+  const order = hostsToUndo({ hosts } as unknown as ReleaseOutcome, "web-2");
+  expect(order.map(({ node }) => node)).toEqual(["web-3", "web-2", "web-1"]);
 });
 
 it("an undo leaves a host stopped if no probe would keep clients from its defect", () => {

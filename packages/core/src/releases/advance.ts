@@ -2,13 +2,14 @@
 import { paragraph, pollPauseMs, verbatim } from "../fleet/index.ts";
 import { noteOutage, takeTurn } from "../patching/advance.ts";
 import { giveBack, newDefect, noteFailingClients, verify, withdraw } from "../patching/bring-back.ts";
-import { baselineOf } from "../patching/faults.ts";
+import { baselineOf, nodeFaultKeys } from "../patching/faults.ts";
 import { type Machine, type PatchFleet, servicesOf } from "../patching/fleet.ts";
 import { say } from "../patching/messages.ts";
 import type { Decision, Progress, Watch } from "../patching/progress.ts";
 import { check, drain } from "../patching/take-out.ts";
 import { blocked, ended, reconnectMs, type Turn, type TurnInput, waiting } from "../patching/turn.ts";
 import { gate, reasonToHalt } from "../patching/work.ts";
+import { type ChangedHost, canHandOverWatch, findBrokenHost, hostsToWatch } from "./host-watch.ts";
 import { sayRelease } from "./messages.ts";
 import { hasVersion } from "./request.ts";
 import { type ScriptReport, scriptFailure } from "./script-report.ts";
@@ -23,10 +24,14 @@ export interface Installation {
   report: ScriptReport | null;
   /** Present in an undo: the host's step in the failed release. `isReturned`: that step finished. */
   undoes?: { progress: Progress; isReturned: boolean } | undefined;
+  /** The hosts that the release has finished, in their order, and those that follow this one. Absent in a catch-up, an undo or a restart. */
+  others?: { changed: readonly ChangedHost[]; waiting: readonly string[] } | undefined;
 }
 
 /** Shorter than in a patch run, because the probes run again before the host counts as healthy. */
 const steadiness = { steadyMs: 2_000, depth: "health-now" } as const;
+/** The next host's step runs this host's probes again, before it changes anything. */
+const handedOver = { steadyMs: 0, depth: "state" } as const;
 
 /** The release may have failed only because the application starts slowly, and the previous version is no faster. */
 const undoHealthTimeoutS = 300;
@@ -47,11 +52,26 @@ export function advanceRelease(
     isCanceled: given.isCanceled && !isUndo,
     isHeld: given.isCanceled && !isUndo,
   };
-  return takeTurn(progress, input, (turn) => {
-    if (!progress) return begin(turn, installation);
+  const watched = hostsToWatch(installation.others?.changed ?? []);
+  const { decision, watch } = takeTurn(progress, input, (turn) => {
+    const halt = haltIfBroken(turn, progress, watched);
+    if (!progress) return halt ?? begin(turn, installation);
     const outage = isUndo ? null : noteOutage(turn, progress);
-    return noteFailingClients(turn, progress) ?? outage ?? phase(turn, progress, installation);
+    return noteFailingClients(turn, progress) ?? halt ?? outage ?? phase(turn, progress, installation);
   });
+  const isProbing = decision.kind === "wait" && decision.observe === "health-now";
+  return {
+    decision: isProbing ? { ...decision, alsoProbe: watched.map(({ node }) => node) } : decision,
+    watch,
+  };
+}
+
+/** This host still has the previous version, and the clients need it back at once. */
+function haltIfBroken(turn: Turn, progress: Progress | null, watched: ChangedHost[]): Decision | null {
+  if (progress && (progress.phase !== "drain" || progress.halt !== null)) return null;
+  const halt = findBrokenHost(turn.input.fleet, watched)?.text;
+  if (!halt) return null;
+  return progress ? turn.note(progress, { halt }) : ended("failed", halt);
 }
 
 /** Another host that goes down is skipped in its turn, and is no reason to undo the release. */
@@ -75,8 +95,10 @@ function phase(turn: Turn, progress: Progress, installation: Installation): Deci
       return install(turn, progress, installation);
     case "return":
       return giveBack(turn, progress);
-    case "verify":
-      return abandon(turn, progress) ?? verify(turn, progress, steadiness);
+    case "verify": {
+      const isHandedOver = canHandOverWatch(turn, progress, installation.others?.waiting ?? []);
+      return abandon(turn, progress) ?? verify(turn, progress, isHandedOver ? handedOver : steadiness);
+    }
     case "withdraw":
       return withdraw(turn, progress);
     default:
@@ -89,7 +111,7 @@ function begin(turn: Turn, { version, isCatchUp, undoes }: Installation): Decisi
   const { name } = machine;
   // A host that is still out of service needs no safety check.
   if (undoes && !undoes.isReturned && machine.standing !== "serving") {
-    const fresh = { ...undoes.progress, ...baselineOf(fleet, machine), notes: [], halt: null };
+    const fresh = { ...undoes.progress, ...undoBaseline(fleet, machine), notes: [], halt: null };
     return turn.enter(fresh, "update", { isCanceled: false, defects: excusedIn(undoes.progress) });
   }
   if (isCatchUp && version !== null && hasVersion(machine.installed, version))
@@ -106,7 +128,17 @@ function begin(turn: Turn, { version, isCatchUp, undoes }: Installation): Decisi
       : ended("skipped", sayRelease("down", name));
   const decision = check(turn);
   if (decision.kind !== "store") return decision;
-  return { ...decision, progress: { ...decision.progress, failing: having("fails") } };
+  const { progress } = decision;
+  return {
+    ...decision,
+    progress: { ...progress, failing: having("fails"), ...(undoes && undoBaseline(fleet, machine)) },
+  };
+}
+
+/** Hosts that still have the bad version can fail at any time, which says nothing about this host's undo. */
+function undoBaseline(fleet: PatchFleet, machine: Machine): ReturnType<typeof baselineOf> {
+  const { known, served } = baselineOf(fleet, machine);
+  return { known: [...new Set([...known, ...nodeFaultKeys(fleet, machine.peers)])], served };
 }
 
 /** The host has not been changed yet. It may have received its drain, and would then stay stopped when it is back. */

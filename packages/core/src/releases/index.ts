@@ -1,5 +1,6 @@
 /** Releases of an application: their plan, the migration, each host's turn, and the undo. See docs/guides/releases.md. */
 export { advanceRelease } from "./advance.ts";
+export { type ChangedHost, findBrokenHost } from "./host-watch.ts";
 export { lockTimeoutMs, lockWaitText } from "./lock-waits.ts";
 export { sayRelease } from "./messages.ts";
 export { advanceMigration, refuseNextMigration } from "./migration.ts";

@@ -51,6 +51,7 @@ export const sayRelease = defineMessages({
   "install-failed": (node: string, version: string | null) => `The ${workName(version)} failed on ${node}.`,
   "install-interrupted": (node: string, version: string | null) =>
     `The ${workName(version)} on ${node} was interrupted, for example by a reboot.`,
+  "stopped-working": (node: string) => `${node} failed after it had returned with the new version.`,
   "serves-later": () => "It gets clients as soon as its probes pass.",
   "install-overdue": (node: string, ms: number) => `${node} has reported no result after ${duration(ms)}.`,
 

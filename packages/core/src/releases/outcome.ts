@@ -45,12 +45,16 @@ export function hasStopped({ canceledBy, migration, hosts }: ReleaseOutcome): bo
   return canceledBy !== null || ![migration, ...hosts].every(isGood);
 }
 
-/** The failed host comes first, because it is out of service. A host that has caught up has the cluster's version, and keeps it. */
-export function hostsToUndo({ hosts, workers, isCatchUp }: ReleaseOutcome): HostOutcome[] {
+/**
+ * The failed host comes first, because it is out of service, and then one that has `broken` since its return. A host that has caught up
+ * has the cluster's version, and keeps it.
+ */
+export function hostsToUndo({ hosts, workers, isCatchUp }: ReleaseOutcome, broken?: string): HostOutcome[] {
+  const rank = (host: HostOutcome): number => (!hasSucceeded(host) ? 0 : host.node === broken ? 1 : 2);
   if (hosts.every(hasSucceeded) && (!workers || hasSucceeded(workers))) return [];
   return hosts
     .filter((host) => host.isChanged && !(isCatchUp && hasSucceeded(host)))
-    .toSorted((a, b) => Number(hasSucceeded(a)) - Number(hasSucceeded(b)));
+    .toSorted((a, b) => rank(a) - rank(b));
 }
 
 /** The hosts that were skipped and lack the version. */

@@ -13,9 +13,12 @@ export interface ApplicationLogOptions extends Pick<Base, "fleetCache">, Pick<No
 const linesShared = 12;
 
 /** Call it before the undo restarts the application. */
-export async function storeApplicationLog(options: ApplicationLogOptions, step: JobStepRow): Promise<void> {
+export async function storeApplicationLog(
+  options: ApplicationLogOptions,
+  step: JobStepRow,
+  node = nodeOf(step),
+): Promise<void> {
   const { fleetCache, readLogs, db } = options;
-  const node = nodeOf(step);
   const policy = fleetCache.policyOf(node);
   const units = (policy?.service === "wlbs" && policy.wlbs.application?.units) || [];
   if (units.length === 0) return;
@@ -26,8 +29,6 @@ export async function storeApplicationLog(options: ApplicationLogOptions, step: 
   });
   if (!lines?.length) return;
   const output = (await db.jobs.output(step)).trimEnd();
-  await db.jobs.putOutput(
-    step,
-    `${[output || [], `The log of ${units.join(", ")}:`, lines].flat().join("\n")}\n`,
-  );
+  const heading = `The log of ${units.join(", ")}${node === nodeOf(step) ? "" : ` on ${node}`}:`;
+  await db.jobs.putOutput(step, `${[output || [], heading, lines].flat().join("\n")}\n`);
 }

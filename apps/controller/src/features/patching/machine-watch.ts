@@ -57,7 +57,7 @@ export class MachineWatch {
     this.#watch = next.watch;
     if (decision.kind === "store") this.#progress = decision.progress;
     if (decision.kind === "wait" && decision.observe && !this.#isObserving)
-      void this.#observe(machine, decision.observe);
+      void this.#observe(machine, decision.observe, decision.alsoProbe);
     return decision;
   }
 
@@ -79,7 +79,7 @@ export class MachineWatch {
     if (decision?.kind !== "wait" || (decision.observe && !this.#isObserving)) this.#wake();
   }
 
-  async #observe({ name, peers }: Machine, depth: Depth): Promise<void> {
+  async #observe({ name, peers }: Machine, depth: Depth, alsoProbe: string[] = []): Promise<void> {
     const { confirmations, live, clock } = this.#options;
     const since = clock.nowMs();
     this.#isObserving = true;
@@ -87,7 +87,7 @@ export class MachineWatch {
       confirmations.observe(name, depth),
       ...peers
         .filter((peer) => live.isFresh(live.get(peer), since))
-        .map((peer) => confirmations.observe(peer, "state")),
+        .map((peer) => confirmations.observe(peer, alsoProbe.includes(peer) ? depth : "state")),
     ]);
     this.#isObserving = false;
     const [missing = null] = results.flatMap((result) => (result.state === "done" ? [] : result.node));

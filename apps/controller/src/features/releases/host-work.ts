@@ -12,7 +12,7 @@ import type { MachineStep, MachineStepOptions, MachineWork } from "../patching/m
 import { sendAction } from "../patching/node-commands.ts";
 import { nodeOf } from "../patching/stored-run.ts";
 import { checkScript, ScriptCall } from "./script-calls.ts";
-import { hostDataOf, requestOf } from "./stored-release.ts";
+import { changedHosts, hostDataOf, hostSteps, requestOf } from "./stored-release.ts";
 
 export function hostWork(
   options: MachineStepOptions,
@@ -25,6 +25,8 @@ export function hostWork(
   const { progress: undone, fallback } = first ? hostDataOf(first) : { progress: null, fallback: null };
   const version = fallback ?? target.version;
   const undoes = undone ? { progress: undone, isReturned: first?.state === "done" } : undefined;
+  const waiting = hostSteps(row).flatMap(({ name, state }) => (state === "pending" ? name : []));
+  const others = undoes || isCatchUp(target) ? undefined : { changed: changedHosts(row), waiting };
   let report: ScriptReport | null = null;
   return {
     isUndo: undoes !== undefined,
@@ -38,7 +40,7 @@ export function hostWork(
       return advanceRelease(
         progress,
         { ...input, fleet: { ...input.fleet, taken }, isUndoable },
-        { version, isCatchUp: !undoes && isCatchUp(target), report, undoes },
+        { version, isCatchUp: !undoes && isCatchUp(target), report, undoes, others },
       );
     },
     send(action, to) {

@@ -2,6 +2,7 @@
 import type { JobView } from "@bulkhead/api";
 import type { AuditEvent } from "@bulkhead/core/audit";
 import {
+  findBrokenHost,
   hasStopped,
   hasVersion,
   hostsToUndo,
@@ -25,6 +26,7 @@ import {
   type StepStatus,
   type StepWork,
 } from "../jobs/job-kind.ts";
+import { storeApplicationLog } from "../patching/application-log.ts";
 import type { Halts } from "../patching/halts.ts";
 import { machineOf, patchFleet } from "../patching/live-state.ts";
 import { type MachineStepOptions, machineStatus, runMachine } from "../patching/machine-step.ts";
@@ -35,6 +37,7 @@ import { runMigration } from "./migration-step.ts";
 import type { ReleaseOptions } from "./service.ts";
 import { awaitKeptAway } from "./skipped-hosts.ts";
 import {
+  changedHosts,
   type HostData,
   hostDataOf,
   hostSteps,
@@ -68,8 +71,14 @@ export class ReleaseJob implements JobKind {
     await job.runSteps([migrationStep(row)], (step) => runMigration(options, job, step));
     const { target } = migrationDataOf(row);
     if (!target) return;
-    const work: StepWork = (step) =>
-      runMachine(options, { job, step }, hostWork(options, { job, step }, target));
+    const work: StepWork = async (step) => {
+      const result = await runMachine(options, { job, step }, hostWork(options, { job, step }, target));
+      // The version may have failed on an earlier host.
+      const isFailure = result.state === "failed" && !undoSteps(row).includes(step);
+      const broken = isFailure && this.#brokenHost(row);
+      if (broken) await storeApplicationLog(options, step, broken);
+      return result;
+    };
     const workers = new WorkerWatch(options, job, {
       version: target.version,
       workers: migrationDataOf(row).workers ?? [],
@@ -146,9 +155,13 @@ export class ReleaseJob implements JobKind {
     return open.find(({ name }) => !first || name === first.name);
   }
 
+  #brokenHost(row: JobRow): string | undefined {
+    return findBrokenHost(patchFleet(this.#options, [row.subject]), changedHosts(row))?.node;
+  }
+
   async #addUndo(job: Job): Promise<void> {
     const { row } = job;
-    const nodes = hostsToUndo(this.#outcome(row)).flatMap(({ node, fallback }) =>
+    const nodes = hostsToUndo(this.#outcome(row), this.#brokenHost(row)).flatMap(({ node, fallback }) =>
       fallback === null ? [] : node,
     );
     const steps = nodes

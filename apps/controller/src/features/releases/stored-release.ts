@@ -1,5 +1,5 @@
 /** The stored state of a release. Its job has a step for the migration, one per host, one for the workers if there are any, and after a failure one per host that goes back. */
-import type { ReleaseRequest, ReleaseTarget, WatchedWorker } from "@bulkhead/core/releases";
+import type { ChangedHost, ReleaseRequest, ReleaseTarget, WatchedWorker } from "@bulkhead/core/releases";
 import type { JobRow, JobStepRow } from "@bulkhead/db";
 import { inputOf, type StepData } from "../patching/stored-run.ts";
 
@@ -38,6 +38,14 @@ export const isWorkersStep = ({ data }: JobStepRow): boolean => (data as Workers
 
 export const hostSteps = ({ steps }: JobRow): JobStepRow[] =>
   steps.slice(1).filter((step) => hostDataOf(step).undoes === undefined && !isWorkersStep(step));
+
+/** The hosts that serve the new version, in the order of their return. */
+export const changedHosts = (row: JobRow): ChangedHost[] =>
+  hostSteps(row)
+    .filter(({ state }) => state === "done")
+    .toSorted((a, b) => (a.finishedAt ?? 0) - (b.finishedAt ?? 0))
+    .map((step) => ({ node: step.name, worked: hostDataOf(step).progress?.worked ?? [] }))
+    .filter(({ worked }) => worked.length > 0);
 
 export const undoSteps = ({ steps }: JobRow): JobStepRow[] =>
   steps.filter((step) => hostDataOf(step).undoes !== undefined);

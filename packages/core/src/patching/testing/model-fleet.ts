@@ -36,6 +36,8 @@ export class ModelFleet {
   catchUpMs = 0;
   #caughtUpAt = 0;
   outsideMs = 0;
+  /** The hosts that no outside check has reached. Null if none runs. */
+  uncovered: string[] | null = null;
   #checkedAt = 0;
   now = 0;
   owners: Record<string, string> = { sql: "db-1", queue: "db-2" };
@@ -49,7 +51,7 @@ export class ModelFleet {
   /** A node whose observations never arrive. */
   unconfirmed: string | null = null;
   /** Called when a node runs its health checks on request. */
-  onHealthCheck: () => void = () => {};
+  onHealthCheck: (others: readonly string[]) => void = () => {};
   /** Null for the first machine of a job. */
   known: string[] | null = [];
   isCanceled = false;
@@ -146,7 +148,7 @@ export class ModelFleet {
         this.#tick();
         const { observe: depth } = decision;
         const missing = this.unconfirmed ?? (this.#isOn(name) ? null : name);
-        if (depth && depth !== "state") this.onHealthCheck();
+        if (depth && depth !== "state") this.onHealthCheck(decision.alsoProbe ?? []);
         if (depth) watch = { ...watch, observation: { since: now, depth, missing } };
       }
     }
@@ -246,7 +248,9 @@ export class ModelFleet {
     const nodes = service.nodes.map((one) =>
       one.share > 0 && this.node(one.node).isFirewalled ? { ...one, health: "fails" as const } : one,
     );
-    if (nodes.every((one, index) => one === service.nodes[index])) return service;
+    const outside = this.uncovered && { state: "passing" as const, uncovered: this.uncovered, hint: null };
+    if (nodes.every((one, index) => one === service.nodes[index]))
+      return { ...service, ...(outside && { outside }) };
     return { ...service, nodes, state: "degraded", cause: "outside-check", affectsClients: true };
   }
 
