@@ -4,8 +4,16 @@ import { CONNECTION_PAGE_BYTES, connectionBytes, writeConnections } from "@bulkh
 
 interface Page {
   number: number;
-  entries: Map<string, Connection>;
+  entries: Set<Connection>;
   freeBytes: number;
+}
+
+interface Known {
+  connection: Connection;
+  firstSeenAt: number;
+  /** The number of the last count that had it. */
+  count: number;
+  page: Page | null;
 }
 
 /**
@@ -23,44 +31,63 @@ const keyOf = ({ vip, localPort, address, port }: Connection): string =>
 
 export class ConnectionPager {
   readonly #pages: Page[] = [];
-  /** For the connections that are not listed yet. */
-  #firstSeenAt = new Map<string, number>();
+  /** Kept between counts, because building it for 50,000 connections costs as much as reading them. */
+  readonly #known = new Map<string, Known>();
+  #counts = 0;
 
   /** Returns the pages that have gained a connection or lost their last. A closed connection that stays listed is harmless. */
   update(open: readonly Connection[], now: number): ConnectionPage[] {
-    const added = new Map(open.map((connection) => [keyOf(connection), connection]));
-    const changed = new Set<Page>();
-    for (const page of this.#pages) {
-      for (const [key, connection] of page.entries) {
-        if (added.delete(key)) continue;
-        page.entries.delete(key);
-        page.freeBytes += connectionBytes(connection);
-        if (page.entries.size === 0) changed.add(page);
-      }
+    const count = (this.#counts += 1);
+    for (const connection of open) {
+      const key = keyOf(connection);
+      const known = this.#known.get(key);
+      if (known) known.count = count;
+      else this.#known.set(key, { connection, firstSeenAt: now, count, page: null });
     }
     const { lastingMs } = listingTimes(open.length);
-    this.#firstSeenAt = new Map([...added.keys()].map((key) => [key, this.#firstSeenAt.get(key) ?? now]));
-    for (const [key, seenAt] of this.#firstSeenAt) if (now - seenAt < lastingMs) added.delete(key);
+    const changed = new Set<Page>();
+    const due: Known[] = [];
+    this.#known.forEach((known, key) => {
+      const { connection, page } = known;
+      if (known.count === count) {
+        if (!page && now - known.firstSeenAt >= lastingMs) due.push(known);
+        return;
+      }
+      this.#known.delete(key);
+      if (!page) return;
+      page.entries.delete(connection);
+      page.freeBytes += connectionBytes(connection);
+      if (page.entries.size === 0) changed.add(page);
+    });
+    this.#list(due, changed);
+    return encoded(changed);
+  }
+
+  #list(due: readonly Known[], changed: Set<Page>): void {
     const candidates = this.#pagesToFill();
     let page: Page | undefined;
-    for (const [key, connection] of added) {
-      const bytes = connectionBytes(connection);
+    for (const known of due) {
+      const bytes = connectionBytes(known.connection);
       while (!page || page.freeBytes < bytes) {
         page = candidates.next().value;
-        if (!page) return encoded(changed);
+        if (!page) return;
       }
-      page.entries.set(key, connection);
+      known.page = page;
+      page.entries.add(known.connection);
       page.freeBytes -= bytes;
       changed.add(page);
     }
-    return encoded(changed);
   }
 
   /** Filling every gap would change nearly all pages of a busy host, so the fuller ones come last. */
   *#pagesToFill(): Generator<Page, undefined> {
     yield* this.#pages.filter(({ freeBytes }) => freeBytes >= CONNECTION_PAGE_BYTES / 2);
     while (this.#pages.length < CONNECTION_PAGES_MAX) {
-      const page = { number: this.#pages.length, entries: new Map(), freeBytes: CONNECTION_PAGE_BYTES };
+      const page = {
+        number: this.#pages.length,
+        entries: new Set<Connection>(),
+        freeBytes: CONNECTION_PAGE_BYTES,
+      };
       this.#pages.push(page);
       yield page;
     }
@@ -71,6 +98,6 @@ export class ConnectionPager {
 function encoded(pages: ReadonlySet<Page>): ConnectionPage[] {
   return [...pages].map(({ number, entries }) => ({
     page: number,
-    bytes: writeConnections([...entries.values()]),
+    bytes: writeConnections([...entries]),
   }));
 }

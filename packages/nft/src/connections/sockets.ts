@@ -23,10 +23,13 @@ const lineForm = new RegExp(String.raw`^\S+ +\d+ +\d+ +${end} +${end}`);
 /** Skips the host's connections to its own VIPs. Returns null if a line has an unexpected format. */
 export function connectionsIn(listing: string, vips: readonly string[]): Connection[] | null {
   const found: Connection[] = [];
+  // Parsing is most of the cost, and a host has only a few addresses of its own.
+  const own = new Map<string, string | null>();
   for (const line of listing.split("\n")) {
     if (line === "") continue;
     const [, here = "", localPort, there = "", port] = lineForm.exec(line) ?? [];
-    const [vip, address] = [canonicalAddress(here), canonicalAddress(there)];
+    if (!own.has(here)) own.set(here, canonicalAddress(here));
+    const [vip = null, address] = [own.get(here), canonicalAddress(there)];
     if (vip === null || address === null) return null;
     if (vips.includes(vip) && !vips.includes(address))
       found.push({ vip, localPort: Number(localPort), address, port: Number(port) });
