@@ -26,7 +26,10 @@ ETCD_INITIAL_CLUSTER=${Object.entries(etcdMembers)
   .join(",")}
 `;
 
-/** PostgreSQL has the same settings as in the lab's own pair. */
+/** The key and the certificate. */
+const tlsFile = "/var/lib/postgresql/patroni.pem";
+
+/** PostgreSQL has the same settings as in the lab's own pair, which encrypts its clients' connections and its replication. */
 const patroniSettings = (node: PatroniNode, programs: string): object => ({
   scope: "bench",
   name: node,
@@ -50,7 +53,12 @@ const patroniSettings = (node: PatroniNode, programs: string): object => ({
       superuser: { username: "postgres" },
       replication: { username: "replicator", password: "bench" },
     },
-    parameters: { unix_socket_directories: "/run/postgresql" },
+    parameters: {
+      unix_socket_directories: "/run/postgresql",
+      ssl: "on",
+      ssl_cert_file: tlsFile,
+      ssl_key_file: tlsFile,
+    },
     pg_hba: ["local all all trust", "local replication all trust"].concat(
       ["all", "replication"].map((database) => `host ${database} all 10.77.0.0/24 trust`),
     ),
@@ -77,6 +85,9 @@ export async function setUpPatroni(): Promise<void> {
       "ls -d /usr/lib/postgresql/*/bin | sort -V | tail -1",
     ]);
     await outputOf(node, ["install", "-d", "-o", "postgres", "-g", "postgres", "-m", "0700", dataDirectory]);
+    const key = "-newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes";
+    const certify = `openssl req -x509 ${key} -subj /CN=${node} -keyout ${tlsFile} -out ${tlsFile}`;
+    await outputOf(node, ["sh", "-ec", `${certify}; chown postgres: ${tlsFile}; chmod 600 ${tlsFile}`]);
     const settings = JSON.stringify(patroniSettings(node, programs.trim()));
     await outputOf(node, ["tee", "/etc/patroni/config.yml"], settings);
     await outputOf(node, ["systemctl", "enable", "--now", "patroni"]);
