@@ -11,7 +11,7 @@ import { api, command, database, finish, type Job, job, open, secondsOf, type Ta
 
 const file = join(data, "everyday.yaml");
 const unique = (): string => `n${randomInt(2 ** 32)}`;
-/** A drain allows this long for handshakes in progress, and a release watches each host for this long. */
+/** A drain allows this long for handshakes in progress, and a release watches its last host for this long. */
 const timersS = { drain: 1, watch: 2 };
 
 let draft = "";
@@ -167,7 +167,7 @@ const actions: Omit<Task, "rounds">[] = [
       command: () => command(`release web ${unique()} --from v0 --yes`),
       API: () => job("releases/start", { cluster: "web", version: unique(), from: "v0" }),
     },
-    floor: async () => 3 * (timersS.drain + timersS.watch),
+    floor: async () => 3 * timersS.drain + timersS.watch,
   },
   {
     name: "backup and its test",

@@ -130,6 +130,8 @@ export async function configure(copy: ReplayCopy, sockets: string, own: Settings
     max_logical_replication_workers: "0",
     max_replication_slots: "256",
     ...(copy.major >= 18 && { max_active_replication_origins: "256" }),
+    // Otherwise each start opens and syncs every file, and the last start is part of the downtime.
+    ...(copy.major >= 14 && { recovery_init_sync_method: "syncfs" }),
     max_wal_size: `${Math.max(256, twoSegmentsMb)}MB`,
     min_wal_size: `${Math.max(32, twoSegmentsMb)}MB`,
     log_line_prefix: "",
