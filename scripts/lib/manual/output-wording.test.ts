@@ -1,9 +1,9 @@
 /** Notices when the manual shows a message that has been reworded. `npm run manual` renews the output. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { outputBlocksOf } from "@bulkhead/e2e/output-blocks";
 import { isTest, root, trackedFiles } from "@bulkhead/tidy/source";
 import { expect, it } from "vitest";
-import { outputBlocksOf } from "../../../e2e/src/manual/output-blocks.ts";
 import { phrasesOf, unknownWording } from "./output-wording.ts";
 
 const read = (name: string) => readFileSync(join(root, name), "utf8");
