@@ -1,7 +1,7 @@
 /** Reads the commands from the manual's path to production. The tests run exactly these, so an incorrect page fails them. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { withoutOutputs } from "../manual/output-blocks.ts";
+import { withoutOutputs } from "@bulkhead/testkit/output-blocks";
 
 export const checkout = join(import.meta.dirname, "../../..");
 

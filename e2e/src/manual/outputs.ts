@@ -2,9 +2,9 @@
 import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { release } from "node:os";
 import { join } from "node:path";
+import { type OutputBlock, outputBlocksOf, withOutput } from "@bulkhead/testkit/output-blocks";
 import { expect } from "vitest";
 import { checkout } from "../machines/manual.ts";
-import { type OutputBlock, outputBlocksOf, withOutput } from "./output-blocks.ts";
 import type { Screen } from "./terminal.ts";
 
 export const isRenewing = process.env["BULKHEAD_RENEW_MANUAL"] === "1";

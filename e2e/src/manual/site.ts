@@ -1,4 +1,6 @@
 /** The manual's example site, made on bare machines by the commands of the page to production. */
+
+import type { OutputBlock } from "@bulkhead/testkit/output-blocks";
 import { afterAll, beforeAll, beforeEach, expect } from "vitest";
 import { owner, servedBy, snapshot, waitForHealthyPair } from "../fleet.ts";
 import { keepJournalsOnFailure } from "../journals.ts";
@@ -11,7 +13,6 @@ import { addDeadMansSwitch, savePassphrase } from "../machines/remaining-steps.t
 import { bootOnly, setUpWebServer, startMachines, waitUntilOnline } from "../machines/steps.ts";
 import { copyDirectory } from "../postgresql/guides.ts";
 import { installed, until, vip } from "../system.ts";
-import type { OutputBlock } from "./output-blocks.ts";
 import { showOutputs } from "./outputs.ts";
 import { type Answer, type Screen, typeOn } from "./terminal.ts";
 

@@ -1,7 +1,7 @@
 /** Notices when the manual shows a message that has been reworded. `npm run manual` renews the output. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { outputBlocksOf } from "@bulkhead/e2e/output-blocks";
+import { outputBlocksOf } from "@bulkhead/testkit/output-blocks";
 import { isTest, root, trackedFiles } from "@bulkhead/tidy/source";
 import { expect, it } from "vitest";
 import { phrasesOf, unknownWording } from "./output-wording.ts";
