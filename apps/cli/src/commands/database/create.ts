@@ -19,12 +19,12 @@ export async function createDatabase(
     `Created the ${what} ${request.name} in ${idOf(request)}. Save this connection string, because its password is not shown again:`,
     "stderr",
   );
+  writeLine(created.uri);
   if (created.secret !== undefined)
     writeLine(
       `In the fleet file, an application's environment gets it as "${secretReference(created.secret)}".`,
       "stderr",
     );
-  writeLine(created.uri);
   writeLoginAdvice(created);
   return created;
 }

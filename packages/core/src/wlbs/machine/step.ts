@@ -44,7 +44,7 @@ import { refreshResets } from "../plane/resets.ts";
 import { requestSessionCount } from "../plane/sessions.ts";
 import { forgetUnkeptClients, rememberClients, updateForeignClients } from "../plane/sticky.ts";
 import { whyNoLink } from "../query/cause.ts";
-import { currentProblems } from "../query/problems.ts";
+import { currentProblems, diagnosed } from "../query/problems.ts";
 import { hostState } from "../query/status.ts";
 import type { ReceivedMessage, WlbsEffect, WlbsEvent } from "../state/events.ts";
 import type { Envelope, Heartbeat } from "../state/messages.ts";
@@ -340,8 +340,10 @@ function sendHeartbeatIfDue(draft: Draft): void {
 function updateVisibleState(draft: Draft): void {
   const { s, now } = draft;
   const { journal } = s;
-  journal.findings = currentProblems(s, now);
   const state = hostState(s);
+  // A deployment ends with the convergence, and must not leave the problems of its own transition behind.
+  const hasJustConverged = state === "converged" && journal.shown.state !== state;
+  journal.findings = hasJustConverged ? diagnosed(s, now) : currentProblems(s, now);
   if (state === journal.shown.state) return;
   log(draft, "info", `${journal.shown.state} -> ${state}`);
   journal.shown = { state, since: now };

@@ -14,11 +14,14 @@ const TRANSIENT_KINDS: readonly string[] = ["one-way", "partial-mesh"];
 
 /** The current problems. Returns the previous list while it is still fresh. */
 export function currentProblems(s: WlbsState, now: number): Journal["findings"] {
-  const { journal } = s;
-  if (now - journal.findings.at < (isIdle(s) ? CHECK_PERIOD_MS.atRest : CHECK_PERIOD_MS.underWay))
-    return journal.findings;
+  const { findings } = s.journal;
+  const periodMs = isIdle(s) ? CHECK_PERIOD_MS.atRest : CHECK_PERIOD_MS.underWay;
+  return now - findings.at < periodMs ? findings : diagnosed(s, now);
+}
+
+export function diagnosed(s: WlbsState, now: number): Journal["findings"] {
   const evidence = evidenceOf(s, now);
-  const { list, suspected } = journal.findings;
+  const { list, suspected } = s.journal.findings;
   const known = new Map([...list, ...suspected].map((finding) => [keyOf(finding), finding]));
   const found = (evidence ? diagnose(evidence) : []).map((diagnosis) => ({
     ...diagnosis,
