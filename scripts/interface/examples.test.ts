@@ -49,7 +49,9 @@ function fleetText(name: string): string {
 it.each(fs.globSync("*/*.yaml", { cwd: released }))("%s plans", (name) => {
   const parsed = parseFleet(fleetText(name));
   if (!parsed.ok) expect.fail(JSON.stringify(parsed.problems));
-  const inventory = { nodes: nodes(!name.endsWith("/first-fleet.yaml")) };
+  // The lab sets this secret before it applies the recommended site.
+  const secrets = [{ cluster: "data", id: "backup-key-sql@1" }];
+  const inventory = { nodes: nodes(!name.endsWith("/first-fleet.yaml")), secrets };
   const { plan, refusals } = planFleet({ intent: parsed.intent, inventory, parent: null });
   expect(refusals.filter(({ severity }) => severity === "error")).toEqual([]);
   expect(Object.keys(plan?.policies ?? {})).toEqual(expect.arrayContaining(["web-1", "db-1", "witness-1"]));
