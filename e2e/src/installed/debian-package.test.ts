@@ -161,7 +161,10 @@ describe(`an installed controller on ${suite}`, () => {
     await runOn(standby, "install -d -o bulkhead -g bulkhead -m 0700 /var/lib/bulkhead-server");
     await runOn(standby, "tar -C /var/lib/bulkhead-server -xf secrets.tar");
     const database = (await runOn(second, "grep ^database: /etc/bulkhead/server.yaml")).trim();
-    await runOn(standby, `echo '${database.replace("127.0.0.1", second)}' >> /etc/bulkhead/server.yaml`);
+    const certificate = await runOn(second, "cat /etc/ssl/certs/ssl-cert-snakeoil.pem");
+    await runOn(standby, `echo '${certificate}' > /etc/bulkhead/pg-ca.crt`);
+    const remote = `${database.replace("127.0.0.1", second)}?sslrootcert=/etc/bulkhead/pg-ca.crt`;
+    await runOn(standby, `echo '${remote}' >> /etc/bulkhead/server.yaml`);
     await runOn(standby, "systemctl start bulkhead");
     expect(await runOn(standby, "bulkhead controllers")).toMatch(
       new RegExp(`https://${standby}:7700 +standby`),
