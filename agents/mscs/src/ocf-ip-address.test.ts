@@ -95,7 +95,7 @@ describe.skipIf(!canRunOcf)("ip-address", () => {
     await onHost({ ip: "192.0.2.50", cidr_netmask: "24" }, async (host) => {
       await host.run("start");
       host.neighbour("link", "set", "bh1", "down");
-      await expect.poll(() => host.run("monitor")).toBe(ocf.failed);
+      expect(await host.run("monitor")).toBe(ocf.failed);
       expect(host.agent.reason()).toBe("bh0 has no carrier");
       expect(await host.run("monitor", { OCF_RESKEY_CRM_meta_interval: "0" })).toBe(ocf.success);
       expect(await host.run("stop")).toBe(ocf.success);
@@ -128,15 +128,15 @@ describe.skipIf(!canRunOcf)("ip-address", () => {
           );
         await host.run("start");
         for (const signal of [0, "SIGSTOP", "SIGKILL"]) {
-          await expect.poll(() => callsIn("monitor"), { timeout: 20_000 }).toBe("");
+          await expect.poll(() => callsIn("monitor")).toBe("");
           process.kill(tripwire(), signal);
           host.ip("addr", "del", cidr, "dev", "bh0");
           await callsIn("monitor");
           expect(host.ip("addr", "show", "dev", "bh0"), `signal ${signal}`).toContain(cidr);
         }
-        await expect.poll(() => callsIn("monitor"), { timeout: 20_000 }).toBe("");
+        await expect.poll(() => callsIn("monitor")).toBe("");
         host.neighbour("link", "set", "bh1", "down");
-        await expect.poll(() => host.run("monitor")).toBe(ocf.failed);
+        expect(await host.run("monitor")).toBe(ocf.failed);
       });
     },
   );
@@ -148,7 +148,7 @@ describe.skipIf(!canRunOcf)("ip-address", () => {
       expect(host.ip("-6", "addr", "show", "dev", "bh0")).toContain("fd77::50/64");
       expect(await host.run("monitor")).toBe(ocf.success);
       host.neighbour("link", "set", "bh1", "down");
-      await expect.poll(() => host.run("monitor")).toBe(ocf.failed);
+      expect(await host.run("monitor")).toBe(ocf.failed);
       expect(await host.run("stop")).toBe(ocf.success);
       expect(await host.run("monitor")).toBe(ocf.notRunning);
     });
@@ -165,7 +165,7 @@ describe.skipIf(!canRunOcf)("ip-address", () => {
       expect(host.ip("addr", "show", "dev", "bh0")).toContain(`${address}/${prefix}`);
       expect(await host.run("monitor")).toBe(ocf.success);
       host.neighbour("link", "set", "bh1", "down");
-      await expect.poll(() => host.run("monitor")).toBe(ocf.failed);
+      expect(await host.run("monitor")).toBe(ocf.failed);
       expect(host.agent.reason()).toBe("bh0 has no carrier");
       expect(await host.run("stop")).toBe(ocf.success);
       expect(host.ip("addr", "show", "dev", "bh0")).not.toContain(`${address}/${prefix}`);
