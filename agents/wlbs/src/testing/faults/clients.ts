@@ -145,18 +145,14 @@ export interface Probed {
   lost: number;
   /** When the last lost probe started, in ms after `since`. */
   lastLostMs: number;
-  /** The longest gap between probes. The clients do not wait for responses, so a gap means that the machine stalled. */
-  stalledMs: number;
 }
 
 export async function endProbing(since: number): Promise<Probed> {
   const probes = await stopProbes();
   const lost = probes.filter(({ host }) => host === null);
   const last = Math.max(since, ...lost.map(({ at }) => at));
-  const times = probes.map(({ at }) => at).sort((a, b) => a - b);
-  const stalledMs = Math.round(Math.max(...times.map((at, index) => at - (times[index - 1] ?? at))));
   const lostCount = Math.max(lost.length, repeatedSyns() - repeatedBefore);
-  return { probes: probes.length, lost: lostCount, lastLostMs: Math.round(last - since), stalledMs };
+  return { probes: probes.length, lost: lostCount, lastLostMs: Math.round(last - since) };
 }
 
 /** Waits until the surviving hosts own all buckets. Returns the time elapsed since `since`. */

@@ -3,7 +3,7 @@
  * are affected. The firewalls first leave loopback open, as real ones do, and then block it too. WLBS_PARTITIONS sets the partition
  * policy for each of these two phases; without a second value, the second phase is skipped.
  */
-import type { WlbsPolicy } from "@bulkhead/core/wlbs";
+import { heartbeatPresets, type WlbsPolicy } from "@bulkhead/core/wlbs";
 import { inside, monotonicNowMs, timed } from "../namespaces.ts";
 import { isConverged } from "../reports.ts";
 import { acceptCounts, answers, beginProbing, check, endProbing, hold } from "./clients.ts";
@@ -26,17 +26,20 @@ import { pinNeighbors } from "./network.ts";
 const [whileOpen = "serve", whileClosed] = (process.env["WLBS_PARTITIONS"] ?? "").split(
   " ",
 ) as WlbsPolicy["partition"][];
+// The default, except that dozens of agents on one machine need NLB's slower heartbeat.
+const heartbeat = heartbeatPresets[hosts.length > 8 ? "nlb" : "virtual"];
 const policyOf = (partition: WlbsPolicy["partition"]): WlbsPolicy => ({
   ...policy,
   partition,
   rules: hosts.length > 8 ? policy.rules.slice(0, 1) : policy.rules,
-  // Dozens of agents on one machine need NLB's slower heartbeat.
-  heartbeat: hosts.length > 8 ? { periodMs: 1_000, tolerance: 5 } : { periodMs: 125, tolerance: 4 },
+  heartbeat,
 });
 
 const pause = (ms: number): Promise<void> => new Promise((resolve) => void setTimeout(resolve, ms));
+/** Hosts that don't hear each other would lose connections well within this time. */
+const watchMs = 3 * heartbeat.periodMs * heartbeat.tolerance;
 /** Long enough for any takeover. */
-const settledMs = hosts.length > 8 ? 20_000 : 5_000;
+const settledMs = 20_000;
 const last = hosts.slice(-1);
 const allButLast = hosts.slice(0, -1);
 
@@ -60,26 +63,13 @@ function deafen(wanted: readonly Host[], exception = ""): void {
   }
 }
 
-const pausesOfHosts = (): number =>
-  hosts.flatMap(({ log }) => log).filter(({ message }) => message.includes("this host stalled")).length;
-
-/** No change is expected, so it is enough to wait as long as a takeover would take. */
-async function heardBelow(wanted: readonly Host[], triesLeft = 2): Promise<unknown> {
-  const before = { deaf: [...deafHosts], pauses: pausesOfHosts() };
+async function heardBelow(wanted: readonly Host[]): Promise<unknown> {
   const held = await hold("held", 80, 60);
   await beginProbing();
   const since = monotonicNowMs();
   deafen(wanted, openLoopback);
-  await pause(settledMs / 2);
+  await pause(watchMs);
   const during = await endProbing(since);
-  // If the whole machine stalls, the hosts rejoin regardless of any firewall. Only count a stall that both clients and hosts noticed.
-  const wasPaused = during.stalledMs > 200 && pausesOfHosts() > before.pauses;
-  if (wasPaused && triesLeft > 0) {
-    process.stderr.write(`the machine was paused, so the step is repeated: ${JSON.stringify(during)}\n`);
-    deafen(before.deaf, openLoopback);
-    await pause(settledMs / 2);
-    return heardBelow(wanted, triesLeft - 1);
-  }
   return { during, takers: await acceptCounts(), held: await check("held"), of: held.length };
 }
 
@@ -94,7 +84,7 @@ async function changed(wanted: readonly Host[]): Promise<unknown> {
   const during = await endProbing(since);
   await beginProbing();
   const settledAt = monotonicNowMs();
-  await pause(settledMs / 2);
+  await pause(watchMs);
   const settled = await endProbing(settledAt);
   const findings = await Promise.all(wanted.map((host) => waitForProblem(host, "deaf", since)));
   return {
