@@ -91,6 +91,7 @@ export default defineConfig({
     // Generous, so that a busy machine does not cause failures. Each wait in a test has its own timeout and message.
     testTimeout: 60_000,
     hookTimeout: 120_000,
+    expect: { poll: { timeout: 20_000 } },
     setupFiles: ["scripts/lib/seeded.ts", "scripts/lib/keep-compiled.ts", "scripts/lib/compare-bytes.ts"],
     tags: [{ name: "long", description: "Runs only with `npm test -- --long`." }],
     projects: projects.map((test, index): TestProjectConfiguration => {

@@ -113,9 +113,9 @@ it("detects a manual change when the CIB epoch changes", async () => {
   it.runner.view = { ...it.runner.view, cibEpoch: "0.2.0" };
   await it.module.command("mscs.groups", {});
   // The tracker may have just seen the new epoch on its own and still be checking it.
-  await vi.waitFor(() => {
-    expect(it.module.status()).toMatchObject({ mscs: { drift: ["group sql was changed"], lastError: null } });
-  });
+  await expect
+    .poll(() => it.module.status())
+    .toMatchObject({ mscs: { drift: ["group sql was changed"], lastError: null } });
 });
 
 it("refuses a node that is in a foreign cluster, and changes nothing", async () => {

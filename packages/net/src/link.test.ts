@@ -83,13 +83,13 @@ const addressOf = (port: number): string => `ws://127.0.0.1:${port}/agent/link`;
 test("frames flow both ways, and a close is reported exactly once", async () => {
   const server = await serve();
   const agent = dial([addressOf(server.port)]);
-  await vi.waitFor(() => expect(agent.opened).toBe(1));
+  await expect.poll(() => agent.opened).toBe(1);
   expect(server.connections[0]?.remoteAddress).toBe("127.0.0.1");
   server.connections[0]?.send("challenge");
   agent.client.send("hello ü");
-  await vi.waitFor(() => expect([agent.frames, server.frames]).toEqual([["challenge"], ["hello ü"]]));
+  await expect.poll(() => [agent.frames, server.frames]).toEqual([["challenge"], ["hello ü"]]);
   await agent.client.close();
-  await vi.waitFor(() => expect(server.ends).toEqual([{ code: 1000, reason: "agent is stopping" }]));
+  await expect.poll(() => server.ends).toEqual([{ code: 1000, reason: "agent is stopping" }]);
   expect(agent.reasons).toEqual([]);
   expect(agent.client.send("late")).toBe(false);
 });
@@ -99,10 +99,10 @@ test("the client tries the next controller, and reconnects after a disconnect", 
   await dead.link.close();
   const server = await serve();
   const agent = dial([`ws://127.0.0.1:${dead.port}/nowhere`, addressOf(server.port)]);
-  await vi.waitFor(() => expect(agent.opened).toBe(1));
+  await expect.poll(() => agent.opened).toBe(1);
   expect(agent.client.url).toBe(addressOf(server.port));
   server.connections[0]?.close(1008, "signature does not match");
-  await vi.waitFor(() => expect(agent.opened).toBe(2));
+  await expect.poll(() => agent.opened).toBe(2);
   expect(agent.reasons.some((reason) => reason.includes("1008 signature does not match"))).toBe(true);
 });
 
@@ -121,17 +121,17 @@ test("a link works over a Unix socket", async () => {
   link.attach(http);
   cleanUps.push(() => link.close());
   const agent = dial(["ws://controller/agent/link"], path);
-  await vi.waitFor(() => expect(agent.opened).toBe(1));
+  await expect.poll(() => agent.opened).toBe(1);
   agent.client.send("through the file");
-  await vi.waitFor(() => expect(frames).toEqual(["through the file"]));
+  await expect.poll(() => frames).toEqual(["through the file"]);
 });
 
 test("a frame above 1 MiB closes the link on the receiving end", async () => {
   const server = await serve();
   const agent = dial([addressOf(server.port)]);
-  await vi.waitFor(() => expect(agent.opened).toBe(1));
+  await expect.poll(() => agent.opened).toBe(1);
   agent.client.send("x".repeat(1024 * 1024 + 1));
-  await vi.waitFor(() => expect(server.ends[0]?.code).toBe(1006));
+  await expect.poll(() => server.ends[0]?.code).toBe(1006);
   expect(server.frames).toEqual([]);
 });
 
@@ -141,7 +141,7 @@ test("a binary frame closes the link with 1003", async () => {
   cleanUps.push(() => socket.terminate());
   await new Promise((resolve) => socket.once("open", resolve));
   socket.send(Buffer.from([1, 2]), { binary: true });
-  await vi.waitFor(() => expect(server.ends[0]?.code).toBe(1003));
+  await expect.poll(() => server.ends[0]?.code).toBe(1003);
 });
 
 test("the server disconnects a silent peer", async () => {
@@ -153,7 +153,7 @@ test("the server disconnects a silent peer", async () => {
     "GET /agent/link HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n" +
       "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n\r\n",
   );
-  await vi.waitFor(() => expect(server.connections).toHaveLength(1));
+  await expect.poll(() => server.connections).toHaveLength(1);
   await vi.waitFor(() => expect(server.ends).toHaveLength(1), 30_000);
   expect(server.link.connectionCount).toBe(0);
 });
@@ -161,7 +161,7 @@ test("the server disconnects a silent peer", async () => {
 test("a full server responds with 503 and the client keeps trying", async () => {
   const server = await serve({ connectionsMax: 0 });
   const agent = dial([addressOf(server.port)]);
-  await vi.waitFor(() => expect(agent.reasons.length).toBeGreaterThan(1));
+  await expect.poll(() => agent.reasons.length).toBeGreaterThan(1);
   expect(agent.reasons[0]).toContain("503");
 });
 

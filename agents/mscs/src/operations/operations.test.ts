@@ -152,7 +152,7 @@ it("cleans up after an agent that crashed during an operation", async () => {
   await using it = await createHarness();
   await it.module.apply(nodePolicy(), secrets);
   await give(it, { deadlineS: 360_000 }, "");
-  await vi.waitFor(() => expect(cibOf(it)).toContain("bulkhead-run-move-db-1-sql"));
+  await expect.poll(() => cibOf(it)).toContain("bulkhead-run-move-db-1-sql");
   await it.module.stop({ keepDataPlane: true });
   const next = it.restart();
   await next.apply(nodePolicy(), secrets);
@@ -167,7 +167,7 @@ it("does not take a command that arrives during its startup for an interrupted o
   // This is the last step of applying the first policy.
   it.runner.actions.detectColdStart = async () => {
     await give(it, { deadlineS: 360_000 }, "");
-    await vi.waitFor(() => expect(cibOf(it)).toContain("bulkhead-run-move-db-1-sql"));
+    await expect.poll(() => cibOf(it)).toContain("bulkhead-run-move-db-1-sql");
     return false;
   };
   await it.module.apply(nodePolicy(), secrets);

@@ -33,14 +33,14 @@ it("keeps events while the database does not take them, and their order", async 
   setAway(true);
   add("first");
   add("second");
-  await vi.waitFor(() => expect(clock.turn(1_000)).toBeUndefined());
+  await expect.poll(() => clock.turn(1_000)).toBeUndefined();
   expect(written).toEqual([]);
   setAway(false);
   add("third");
   await vi.waitFor(() => {
     clock.turn(1_000);
     expect(written).toEqual(["first", "second", "third"]);
-  });
+  }, 20_000);
   await backlog.settled();
   expect(lost).not.toHaveBeenCalled();
 });
@@ -53,7 +53,7 @@ it("ends without a database, and says what it has lost", async () => {
   await vi.waitFor(() => {
     clock.turn(1_000);
     expect(lost).toHaveBeenCalledOnce();
-  });
+  }, 20_000);
   clock.turn(1_000);
   await end;
 });

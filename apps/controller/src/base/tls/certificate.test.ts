@@ -102,11 +102,11 @@ describe("a certificate of one's own", () => {
     try {
       const next = await own(publicUrl, join(directory, "b"));
       writeFileSync(files.certificate, next.certificate);
-      await vi.waitFor(() => expect(error).toHaveBeenCalledOnce());
+      await expect.poll(() => error).toHaveBeenCalledOnce();
       expect(await shown()).toBe(new X509Certificate(first.certificate).fingerprint256);
       writeFileSync(files.key, next.key);
       const wanted = new X509Certificate(next.certificate).fingerprint256;
-      await vi.waitFor(async () => expect(await shown()).toBe(wanted));
+      await expect.poll(shown).toBe(wanted);
     } finally {
       stop();
       server.close();
