@@ -126,6 +126,8 @@ async function keepBusy(name: string): Promise<void> {
 async function probeOnce(port: number, localAddress: string, mayRetry: boolean): Promise<void> {
   const at = monotonicNowMs();
   const socket = connect({ host: vip, port, localAddress });
+  // It can still be reset while it closes, if its host is lost.
+  socket.on("error", () => undefined);
   // After a stall, timers run first. Only the events that follow them tell whether the kernel has connected.
   if (!mayRetry) setTimeout(() => setImmediate(() => socket.connecting && socket.destroy()), unheardMs);
   const host = await question(socket, mayRetry ? timeoutMs : replyMs);
