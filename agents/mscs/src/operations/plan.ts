@@ -13,6 +13,8 @@ export interface OperationStep {
   begin(): Promise<void>;
   /** Polled until it reports done. Without it, the step is done as soon as `begin` resolves. */
   progress?(view: ClusterView): CommandProgress<Message | string> | Promise<CommandProgress<string>>;
+  /** Whether `progress` is due, for a change that no view shows. */
+  hasNews?(): Promise<boolean>;
   /** The completion message for a step without `progress`. Defaults to `text`. */
   done?: string;
 }

@@ -41,7 +41,9 @@ it("waits for a new check, and ignores the result of the previous one", async ()
   await move?.begin();
   expect(await move?.progress?.(before)).toMatchObject({ state: "waiting" });
   expect(await move?.progress?.(stopped)).toMatchObject({ state: "failed" });
+  expect(await move?.hasNews?.()).toBe(false);
   attributes.clear();
+  expect(await move?.hasNews?.()).toBe(true);
   expect(await move?.progress?.(before)).toMatchObject({ state: "done" });
 });
 

@@ -64,6 +64,7 @@ function checkSteps(
     return {
       text: `Checking that ${subject} can ${ability}`,
       begin: () => actions.request(id, node, "check"),
+      hasNews: async () => !(await actions.isRequested(id, node)),
       async progress(view) {
         if (await actions.isRequested(id, node))
           return {

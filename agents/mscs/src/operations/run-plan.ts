@@ -8,9 +8,9 @@ import type { Handover } from "./handover.ts";
 import type { OperationStore } from "./operation-store.ts";
 import type { OperationPlan, OperationStep } from "./plan.ts";
 
-const pollMs = 200;
+const pollMs = 100;
 /** If the tracker has not polled after this many intervals, the operation reads the state itself. */
-const maxPollWaits = 3;
+const maxPollWaits = 6;
 /**
  * Pacemaker may still recover from a failure, so a step fails only after this many consecutive failed polls.
  */
@@ -67,7 +67,7 @@ async function runStep(context: RunContext, running: RunningStep): Promise<Outco
     if (objection) return { state: "failed", message: objection };
     await step.begin();
     if (step.progress === undefined) return { state: "done", message: step.done ?? step.text };
-    for (let view = await context.runner.read(); ; view = await nextView(context)) {
+    for (let view = await context.runner.read(); ; view = await nextView(context, step)) {
       const { state, message, isAcceptable, isFinal } = renderProgress(await step.progress(view));
       const now = context.clock.monotonicMs();
       acceptAt = isAcceptable ? (acceptAt ?? Math.min(endsAt, now + standbyWaitMs)) : null;
@@ -93,12 +93,12 @@ function isRetrying({ groups }: ClusterView): boolean {
 }
 
 /** Reuses the tracker's next poll, because every poll takes CPU time from the move that is being watched. */
-async function nextView({ runner, clock }: RunContext): Promise<ClusterView> {
+async function nextView({ runner, clock }: RunContext, step: OperationStep): Promise<ClusterView> {
   const before = runner.newestRead();
   for (let pause = 0; pause < maxPollWaits; pause += 1) {
     await sleep(clock, pollMs);
     const newest = runner.newestRead();
-    if (newest !== null && newest !== before) return newest;
+    if (newest !== null && (newest !== before || (await step.hasNews?.()))) return newest;
   }
   return runner.read();
 }
