@@ -1,4 +1,5 @@
 /** Accompanies one operation of a pair: pauses the pools just before a group stops, and resumes them when it accepts writes. */
+import { isDeepStrictEqual } from "node:util";
 import type { LongTransactionChoice } from "@bulkhead/core/fleet";
 import { demotionHoldS } from "@bulkhead/core/mscs";
 import {
@@ -22,6 +23,8 @@ export interface Operation {
   /** The node that runs it. */
   node: string;
   isRestart: boolean;
+  /** The groups that it probably stops first. */
+  expectedGroups: string[];
   /** A job has no option for long transactions. */
   isForJob: boolean;
   choice: LongTransactionChoice | undefined;
@@ -30,6 +33,12 @@ export interface Operation {
   notes: PoolNotes;
   poolersOf(groups: string[]): Pooler[];
   setWaiting(group: string, isWaiting: boolean): void;
+}
+
+interface Opening {
+  poolers: Pooler[];
+  sessions: PoolSessions;
+  opened: Promise<PoolAnswer[]>;
 }
 
 interface Objection {
@@ -62,6 +71,8 @@ export class PausedOperation {
   readonly #decision = Promise.withResolvers<Objection | null>();
   /** Resolves when the first group stops, or with the reason why it doesn't. */
   readonly decided = this.#decision.promise;
+  /** Sessions take about a second to start, so they start while the node runs its checks. */
+  #early: Opening | null = null;
 
   constructor(options: PoolOptions, operation: Operation) {
     this.#options = options;
@@ -72,26 +83,45 @@ export class PausedOperation {
   /** Call it right after the command is sent. */
   async run(): Promise<void> {
     try {
-      let stops = await this.#say("next");
+      const early = (this.#early = this.#open(this.#operation.expectedGroups));
+      let stops = await this.#keepingOpen(this.#say("next"), () => void early.sessions.send("watch"));
       while (stops) stops = await this.#accompany(stops);
       if (stops === null) await this.#go();
     } finally {
       this.#decision.resolve(null);
+      this.#closeEarly();
     }
+  }
+
+  #open(groups: string[]): Opening {
+    const poolers = withCommonTimes(this.#operation.poolersOf(groups));
+    const early = this.#early;
+    if (early && isDeepStrictEqual(early.poolers, poolers)) {
+      this.#early = null;
+      return early;
+    }
+    this.#closeEarly();
+    const sessions = new PoolSessions(this.#options, poolers);
+    return { poolers, sessions, opened: sessions.send("open") };
+  }
+
+  #closeEarly(): void {
+    const early = this.#early;
+    this.#early = null;
+    void early?.opened.then(() => early.sessions.send("close"));
   }
 
   async #accompany(stops: GroupStop[]): Promise<HandoverStops | undefined> {
     const { poolersOf, choice } = this.#operation;
-    const poolers = withCommonTimes(poolersOf(stops.map(({ group }) => group)));
+    const { poolers, sessions, opened: opening } = this.#open(stops.map(({ group }) => group));
     const pooled = stops.filter(({ group }) => poolersOf([group]).length > 0);
-    const sessions = new PoolSessions(this.#options, poolers);
     // A demotion cannot be canceled.
     const mayGiveUp = poolers.some(({ settings }) => (choice ?? settings.longTransactions) === "give-up");
     const held = pooled.length === 1 && !mayGiveUp ? pooled[0] : undefined;
     let next: Promise<HandoverStops | undefined>;
     try {
       this.#hold([]);
-      const [opened, isHeld] = await Promise.all([sessions.send("open"), this.#holdDemotion(held, "set")]);
+      const [opened, isHeld] = await Promise.all([opening, this.#holdDemotion(held, "set")]);
       this.notes.add(opened, unpausedNotes);
       const unpaused = opened.filter(isSessionMode);
       let pause = await this.#pause(sessions, opened.filter(canPause));
@@ -180,8 +210,15 @@ export class PausedOperation {
     keepOpen: () => void,
   ): Promise<boolean> {
     const isDue = this.#holdDemotion(stop, "await").then(() => true);
-    const result = Promise.race([isDue, isOver.then((is) => (is ? false : isDue))]);
-    while ((await Promise.race([result, this.#sleep(keepOpenMs)])) === undefined) keepOpen();
+    return await this.#keepingOpen(
+      Promise.race([isDue, isOver.then((is) => (is ? false : isDue))]),
+      keepOpen,
+    );
+  }
+
+  async #keepingOpen<T>(result: Promise<T>, keepOpen: () => void): Promise<T> {
+    const isSettled = result.then(() => true);
+    while (!(await Promise.race([isSettled, this.#sleep(keepOpenMs)]))) keepOpen();
     return await result;
   }
 

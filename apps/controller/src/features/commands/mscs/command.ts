@@ -220,6 +220,7 @@ function accompany(
   return pools.accompany(policy.cluster, {
     ...operation,
     isRestart: order.verb === "restart",
+    expectedGroups: order.object.kind === "group" ? [order.object.name] : [],
     isForJob: isForJob === true,
     // Clients are already failing when a move is undone.
     choice: isUndo ? "proceed" : longTransactions,
