@@ -78,9 +78,15 @@ export const mscs = router({
     .input(commandRequest)
     .query(({ ctx, input }) => unwrap(ctx.mscs.warnings(input))),
 
-  /** Returns a recent operation once it has finished, or as `running` after `timeoutS`. 404 if no node reports it by then. */
+  /** Returns a recent operation once it has finished, or as `running` after `timeoutS` or once it has more steps than `knownSteps`. 404 if no node reports it by then. */
   waitForOperation: needs("see", "pair")
-    .input(pairInput.extend({ id: idInput, timeoutS: timeoutInput }))
+    .input(
+      pairInput.extend({
+        id: idInput,
+        timeoutS: timeoutInput,
+        knownSteps: z.number().int().min(0).optional(),
+      }),
+    )
     .query(({ ctx, input, signal }) => waitForOperation(ctx.fleet, input, signal)),
 
   /** Moves a group to the other node of its pair (`cluster group /moveto`). */

@@ -1,5 +1,4 @@
 /** Long polls that tell a script whether a drain or an operation has finished. */
-import { setTimeout as pause } from "node:timers/promises";
 import { findName, isSameName } from "@bulkhead/core/fleet";
 import { ruleTargetHint } from "@bulkhead/core/wlbs";
 import { TRPCError } from "@trpc/server";
@@ -19,6 +18,7 @@ interface DrainResult {
 }
 
 type Fleet = Services["fleet"];
+type Operation = MscsSnapshot["acts"][number];
 
 export async function waitForDrain(
   fleet: Fleet,
@@ -48,16 +48,18 @@ export async function waitForDrain(
 
 export async function waitForOperation(
   fleet: Fleet,
-  { cluster, id, timeoutS }: { cluster: string; id: string; timeoutS: number },
+  input: { cluster: string; id: string; timeoutS: number; knownSteps?: number | undefined },
   signal: AbortSignal | undefined,
-): Promise<MscsSnapshot["acts"][number]> {
-  for (const end = Date.now() + timeoutS * 1_000; ; await pause(500)) {
-    stopIfDisconnected(signal);
-    const operation = named(fleet.snapshot().mscs, cluster, "MSCS pair").acts.find((each) => each.id === id);
-    if (operation !== undefined && operation.state !== "running") return operation;
-    if (Date.now() >= end)
-      return operation ?? notFound(`Operation ${id}`, "No node reports it. Check the pair before you retry.");
+): Promise<Operation> {
+  const { cluster, id, timeoutS, knownSteps = Number.POSITIVE_INFINITY } = input;
+  const end = AbortSignal.any([AbortSignal.timeout(timeoutS * 1_000), ...(signal ? [signal] : [])]);
+  let operation: Operation | undefined;
+  for await (const { mscs } of fleet.live(end)) {
+    operation = named(mscs, cluster, "MSCS pair").acts.find((each) => each.id === id);
+    if (operation && (operation.state !== "running" || operation.steps.length > knownSteps)) return operation;
   }
+  stopIfDisconnected(signal);
+  return operation ?? notFound(`Operation ${id}`, "No node reports it. Check the pair before you retry.");
 }
 
 function named<T extends { name: string }>(all: readonly T[], name: string, kind: string): T {

@@ -52,11 +52,8 @@ async function command(
     mode: null,
     deadlineS: null,
   } as const;
-  const operation = await waitForOperation(
-    api,
-    await api.mscs.command.mutate({ cluster, order, confirm: true }),
-    () => {},
-  );
+  const started = await api.mscs.command.mutate({ cluster, order, confirm: true });
+  const operation = await waitForOperation(api, { cluster, started }, () => {});
   const result = resultText(operation, cluster);
   if (operation.state !== "done") throw new Failure(result, { wantsHint: false });
   if (!session.json()) writeLine(result);

@@ -90,7 +90,9 @@ export async function runCommand(
   for (const warning of started.warnings ?? [])
     if (!shown.includes(warning)) writeLine(`Warning: ${warning}`, "stderr");
   const printLine = (line: string) => void (session.json() || writeLine(fitted(line)));
-  const operation = given.wait ? await waitForOperation(session.api(), started, printLine) : started;
+  const operation = given.wait
+    ? await waitForOperation(session.api(), { cluster, started }, printLine)
+    : started;
   const isDetached = !given.wait && operation.state === "running";
   printReport(session.json(), operation, (value) =>
     isDetached

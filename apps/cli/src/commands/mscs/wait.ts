@@ -1,9 +1,8 @@
 /** Waits for an operation to finish and prints its steps as they happen. */
 
-import { setTimeout as pause } from "node:timers/promises";
 import { pairCommandSpec, targetName } from "@bulkhead/core/fields";
-import { pollPauseMs } from "@bulkhead/core/fleet";
 import type { PairOperation } from "@bulkhead/core/mscs";
+import { isTRPCClientError } from "@trpc/client";
 import type { Api } from "../../connect.ts";
 import { isTerminal } from "../../terminal.ts";
 
@@ -15,20 +14,27 @@ const graceMs = 30_000;
 /** Returns the finished operation, or its last known state on timeout. */
 export async function waitForOperation(
   api: Api,
-  started: StartedOperation,
+  { cluster, started }: { cluster: string; started: StartedOperation },
   printLine: (line: string) => void,
 ): Promise<StartedOperation> {
-  const began = Date.now();
-  const end = began + Math.max(0, started.deadlineAt - started.startedAt) + graceMs;
+  const end = Date.now() + Math.max(0, started.deadlineAt - started.startedAt) + graceMs;
   let operation = started;
   let printed = 0;
   for (;;) {
     for (const { text } of operation.steps.slice(printed)) printLine(text);
     printed = operation.steps.length;
     if (operation.state !== "running" || Date.now() > end) return operation;
-    await pause(pollPauseMs(Date.now() - began));
-    const { mscs } = await api.fleet.snapshot.query();
-    operation = mscs.flatMap(({ acts }) => acts).find(({ id }) => id === operation.id) ?? operation;
+    try {
+      operation = await api.mscs.waitForOperation.query({
+        cluster,
+        id: started.id,
+        knownSteps: printed,
+        timeoutS: 5,
+      });
+    } catch (error) {
+      // Its node may report again.
+      if (!isTRPCClientError(error) || error.data?.code !== "NOT_FOUND") throw error;
+    }
   }
 }
 
