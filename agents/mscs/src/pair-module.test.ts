@@ -9,7 +9,7 @@ import { secretReference } from "@bulkhead/core/secrets";
 
 import { modelDigest, newCib, renderXml } from "@bulkhead/pacemaker";
 import { readOrNull } from "@bulkhead/runtime";
-import { expect, it, vi } from "vitest";
+import { expect, it } from "vitest";
 import { authkey, createHarness, healthyView, nodePolicy, policy } from "./testing/harness.ts";
 
 const secrets = { corosyncAuthkey: authkey };

@@ -7,7 +7,7 @@ import type { PairCommand, PairOperation } from "@bulkhead/core/mscs";
 import { primary, replica, replicatedGroup, staleReplica } from "@bulkhead/core/mscs/testing/sample-replicas";
 import { renderXml } from "@bulkhead/pacemaker";
 import { readOrNull } from "@bulkhead/runtime";
-import { expect, it, vi } from "vitest";
+import { expect, it } from "vitest";
 import { authkey, createHarness, type Harness, nodePolicy, policy } from "../testing/harness.ts";
 
 const secrets = { corosyncAuthkey: authkey };

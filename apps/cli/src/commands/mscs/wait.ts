@@ -2,8 +2,8 @@
 
 import { pairCommandSpec, targetName } from "@bulkhead/core/fields";
 import type { PairOperation } from "@bulkhead/core/mscs";
-import { isTRPCClientError } from "@trpc/client";
 import type { Api } from "../../connect.ts";
+import { httpStatusOf } from "../../failure.ts";
 import { isTerminal } from "../../terminal.ts";
 
 export type StartedOperation = PairOperation & { node: string };
@@ -33,7 +33,7 @@ export async function waitForOperation(
       });
     } catch (error) {
       // Its node may report again.
-      if (!isTRPCClientError(error) || error.data?.code !== "NOT_FOUND") throw error;
+      if (httpStatusOf(error) !== 404) throw error;
     }
   }
 }

@@ -11,15 +11,23 @@ const settled = () => new Promise((resolve) => void setImmediate(resolve));
 function beginMove() {
   const clock = new ManualClock();
   const checked = Promise.withResolvers();
-  const sent = [];
-  async function command({ node, verb, args }) {
+  const sent: Record<"id" | "node" | "step", string>[] = [];
+  async function command({
+    node,
+    verb,
+    args,
+  }: {
+    node: string;
+    verb: string;
+    args: Record<"say" | "request", string>;
+  }) {
     if (verb === "mscs.handover")
       return { code: "ok", data: args.say === "next" ? await checked.promise : null };
     if (verb === "mscs.holdDemotion") return { code: "refused" };
     if (verb === "node.pools") sent.push({ node, ...JSON.parse(args.request) });
     return { code: "ok", data: report };
   }
-  const settings = { finishS: 2, maxPauseS: 30, longTransactions: "wait" };
+  const settings = { finishS: 2, maxPauseS: 30, longTransactions: "wait" } as const;
   const done = new PausedOperation({ clock, hub: { command, isOnline: () => true } } as never, {
     id: "move",
     node: "db-1",
@@ -42,9 +50,9 @@ function beginMove() {
   /** The steps of each session, in the order in which the sessions began. */
   const sessions = () =>
     [...Map.groupBy(sent, ({ id }) => id).values()].map(
-      (requests) => `${requests[0].node}: ${requests.map(({ step }) => step).join(" ")}`,
+      (requests) => `${requests[0]?.node}: ${requests.map(({ step }) => step).join(" ")}`,
     );
-  async function finish(groups) {
+  async function finish(groups: string[] | null) {
     checked.resolve(groups?.map((group) => ({ group, from: "db-1", to: "db-2" })));
     await done;
     await settled();
