@@ -27,7 +27,7 @@ function beginMove() {
     if (verb === "node.pools") sent.push({ node, ...JSON.parse(args.request) });
     return { code: "ok", data: report };
   }
-  const settings = { finishS: 2, maxPauseS: 30, longTransactions: "wait" } as const;
+  const settings = { finishS: 2, maxPauseS: 30, longTransactions: "wait", sockets: null } as const;
   const done = new PausedOperation({ clock, hub: { command, isOnline: () => true } } as never, {
     id: "move",
     node: "db-1",
