@@ -1,5 +1,6 @@
 /** Waits for an operation to finish and prints its steps as they happen. */
 
+import { setTimeout as pause } from "node:timers/promises";
 import { pairCommandSpec, targetName } from "@bulkhead/core/fields";
 import type { PairOperation } from "@bulkhead/core/mscs";
 import type { Api } from "../../connect.ts";
@@ -32,8 +33,9 @@ export async function waitForOperation(
         timeoutS: 5,
       });
     } catch (error) {
-      // Its node may report again.
       if (httpStatusOf(error) !== 404) throw error;
+      // Its node may report again. For a pair that was removed, that answer comes at once.
+      await pause(1_000);
     }
   }
 }
