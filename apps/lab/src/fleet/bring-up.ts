@@ -39,7 +39,12 @@ interface Refusal {
 interface Snapshot {
   nodes: { name: string; online: boolean; machineId: string }[];
   wlbs: { name: string; state: string; why: string | null }[];
-  mscs: { name: string; why: string | null; view: { groups: { name: string; state: string }[] } | null }[];
+  mscs: {
+    name: string;
+    why: string | null;
+    view: { groups: { name: string; state: string }[] } | null;
+    protection: { isProtected: boolean; why: string[] };
+  }[];
 }
 
 const controllerUrl = `http://${network.controllerAddress}:${network.controllerPort}`;
@@ -70,6 +75,7 @@ export async function bringUpFleet(options: BringUpOptions): Promise<string[]> {
   if (!options.tiers.includes("back") || (await snapshot()).mscs.length === 0) return problems;
   const hosts = managed.filter(({ spec }) => spec.kind === "web");
   await progress("shop's database", () => connectShop(hosts, options.files)).catch(note);
+  await progress("replica", awaitProtection).catch(note);
   return problems;
 }
 
@@ -209,6 +215,16 @@ async function awaitBack(): Promise<void> {
     return true as const;
   };
   await until("the groups to come online", online, { timeoutMs: 120_000, everyMs: 200 });
+}
+
+/** The database serves before its replica can take over, and the README has people power off the primary next. */
+async function awaitProtection(): Promise<void> {
+  const isProtected = async () => {
+    const waiting = (await snapshot()).mscs.find(({ protection }) => !protection.isProtected);
+    if (waiting !== undefined) throw new Error(waiting.protection.why.join(" "));
+    return true as const;
+  };
+  await until("the pair to be protected", isProtected, { timeoutMs: 120_000, everyMs: 200 });
 }
 
 function explain(refusals: Refusal[]): string {
