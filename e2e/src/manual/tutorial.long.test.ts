@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, expect, it } from "vitest";
-import { owner, restoreLab, snapshot } from "../fleet.ts";
+import { expectHealthyPair, owner, restoreLab, snapshot } from "../fleet.ts";
 import { Background } from "../machines/background.ts";
 import { checkout } from "../machines/manual.ts";
 import { bulkhead, data, inNode, until, url, vip } from "../system.ts";
@@ -18,8 +18,9 @@ const { port } = new URL(url);
 const start = new Background("sh", ["-c", `exec npm start -- --data ${data} --port ${port} --lifeline`]);
 afterAll(() => start.stop());
 
-it("npm start brings up the lab", async () => {
+it("npm start brings up the lab, with a pair that can fail over", async () => {
   await start.waitForLine("Ctrl-C stops everything");
+  await expectHealthyPair();
   const screen = start.output
     .slice(start.output.indexOf("  Ready in"))
     .replaceAll(` --data ${data}`, "")
